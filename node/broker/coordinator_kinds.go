@@ -26,6 +26,7 @@ type coordinatorKind struct {
 	service      coordinatorService
 
 	logSettings coordinator.Settings // from service.configure
+	starts      int                  // of coordinators so far
 }
 
 // newCoordinatorKinds returns the kinds of coordinator of a shard.

@@ -113,6 +113,7 @@ func (cs *coordinators) update(r *replicas.Replica) {
 // start starts a coordinator, which loads the log first.
 func (cs *coordinators) start(kind *coordinatorKind, r *replicas.Replica) {
 	c := &partitionCoordinator{all: cs, kind: kind, replica: r, epoch: r.Partition().State().LeaderEpoch}
+	kind.starts++
 	kind.service.prepare()
 	c.state = c.NewState()
 	c.Runtime = coordinator.New(cs.machine, c.state, coordinatorLog{r}, c)

@@ -24,3 +24,13 @@ func (s *shard) InspectCoordinators(look func(partition meta.PartitionKey, leade
 		look(c.replica.Key(), c.epoch)
 	}
 }
+
+// CoordinatorStarts returns how often the shard has started a coordinator for a partition of a topic.
+func (s *shard) CoordinatorStarts(topic string) int {
+	for _, kind := range s.coordinators.kinds {
+		if kind.topic == topic {
+			return kind.starts
+		}
+	}
+	return 0
+}

@@ -97,6 +97,7 @@ func (c Campaign) drawBase(rng *rand.Rand) Params {
 	k.Campaign = c
 	if c.ExceedsGuarantees() {
 		k.Workload.RemoveGroups()
+		k.Workload.Admin.DeleteRecordsEvery, k.Workload.Retention = 0, 0 // the lost records must be missed
 	}
 	if c == BitRot {
 		k.setBitRot(rng)
@@ -106,8 +107,7 @@ func (c Campaign) drawBase(rng *rand.Rand) Params {
 	}
 	k.Losses = LossLimits{MaxNodes: k.Cluster.Brokers - 1}
 	k.Cluster.SeparateMetadataDir = c != LoseVoter
-	k.Workload.Admin.KeepMinISR, k.Faults, k.Workload.Retention = true, true, 0
-	k.Workload.Admin.DeleteRecordsEvery = 0 // a replica that starts empty resets the low watermark, as in Kafka
+	k.Workload.Admin.KeepMinISR, k.Faults = true, true
 	k.Workload.Log.Producers[0].Acks = -1
 	k.Workload.Length += 2 * time.Second
 	switch c {

@@ -16,7 +16,7 @@ func (k *Params) drawFileDamage(rng *rand.Rand) {
 	if k.Campaign != Default || !k.Faults || k.Cluster.Replicas < 2 || rng.IntN(4) > 0 {
 		return
 	}
-	k.Workload.Admin.KeepMinISR, k.Workload.Admin.DeleteRecordsEvery, k.Workload.Retention = true, 0, 0
+	k.Workload.Admin.KeepMinISR = true
 	k.Workload.Log.Producers[0].Acks = -1
 	k.setFileDamage(rng)
 }

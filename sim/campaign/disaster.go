@@ -39,7 +39,7 @@ func StartDisaster(w *world.World, k Params, operator *Operator) *Disaster {
 	if d.left == 0 {
 		return d
 	}
-	w.LosesQuorum = true
+	w.LosesQuorum, w.LosesMetadata = true, k.losesMetadata()
 	if k.Disaster.Restores {
 		w.After(k.Disaster.CopiedAt, d.backUp)
 	}

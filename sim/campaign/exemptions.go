@@ -11,7 +11,6 @@ func (k Params) Avoided() (s exemption.Set) {
 	s.Exempts(exemption.LostMetadata, k.losesMetadata())
 	s.Exempts(exemption.LastSecond, k.Losses.DamagedFiles)
 	s.Exempts(exemption.LostRecoveryPoint, k.SameDamage)
-	s.Exempts(exemption.DeletionWithLoss, k.Losses.AllowLoss())
 	s.Exempts(exemption.FlippedHeader, k.Campaign == BitRot)
 	return s
 }

@@ -57,8 +57,8 @@ func deletesRecords(k Params) bool {
 
 func deletionConflict(k Params) string {
 	switch {
-	case k.Losses.AllowLoss():
-		return "the checks distinguish lost records from deleted ones only if all logs begin at offset 0"
+	case k.Campaign.ExceedsGuarantees():
+		return "the lost records must be missed"
 	case k.SameDamage:
 		return "deleted records may come back if all replicas lose their recovery points"
 	}

@@ -72,7 +72,7 @@ func (k Params) Conditions() workload.Conditions {
 		ExceedsGuarantees: k.Campaign.ExceedsGuarantees(), FlipsRecords: k.Campaign == BitRot,
 		LosesQuorum: k.Disaster.Times > 0, Restarts: k.Ending != "" || k.Workload.IsLong(),
 		EndsUncleanly:   k.Ending != "" && k.Ending != EndByStop,
-		KeepsRecords:    k.Losses.AllowLoss() || k.SameDamage,
+		KeepsRecords:    k.Campaign.ExceedsGuarantees() || k.SameDamage,
 		HasLatentDamage: k.Losses.DamagedFiles || k.SameDamage || k.Campaign == BitRot,
 	}
 }

@@ -5,6 +5,8 @@ const (
 	premises = "Premises: unclean leader election is off, `flush.messages` is 1, a majority of the metadata " +
 		"voters keeps its storage, and a voter that lost its storage does not vote until it was removed and " +
 		"added again ([quorum.md](quorum.md))."
+	unprotectedOrder = "The order is not protected if the first batch went to another broker, or to one that did " +
+		"not know the topic yet."
 	t3 = "**T3:** if all N replicas are in the ISR, losing the storage of N-1 of them loses none, provided that " +
 		"the last one stays healthy, and in ISR or ELR until another one has copied its records."
 )
@@ -25,7 +27,8 @@ var (
 
 	NoCopyLeft = define("no-copy-left",
 		"Records may be lost with all their replicas: those of the hostile client, of the workload rot, and in "+
-			"the campaigns that exceed the guarantees. These have no workloads that need all records.",
+			"the campaigns that exceed the guarantees. These have no workloads that need all records. A partition "+
+			"that has lost all its replicas stays offline, and no dead letters go to a topic with only one.",
 		"**Law:** a committed record survives while one member of ISR or ELR keeps its storage.")
 
 	DamagedReplica = define("damaged-replica",
@@ -56,8 +59,12 @@ var (
 
 	OrderAfterExpiry = define("order-after-expiry",
 		"A producer that may have expired does not have batches in flight to two brokers.",
-		"The order is not protected if the first batch went to another broker, or to one that did not know the "+
-			"topic yet.")
+		unprotectedOrder)
+
+	WrappedSequence = define("wrapped-sequence",
+		"A batch whose sequence number has wrapped to 0 waits for the producer's first acknowledgement, if the "+
+			"batches in flight went to another broker, or to one that did not know the topic.",
+		unprotectedOrder)
 )
 
 // The metadata quorum.
@@ -99,15 +106,18 @@ var (
 			"journal has them.")
 
 	LostRecoveryPoint = define("lost-recovery-point",
-		"No records are deleted in runs in which all nodes lose the same files.",
+		"Deleted records may come back if a fault hits a recovery point. None are deleted in runs in which all nodes "+
+			"lose the same files.",
 		"If `recovery-point` is lost, records that were deleted in the last second may come back.")
 
 	RestoreWhileRunning = define("restore-while-running",
-		"The operator deletes a replica whose files were restored under its running node.",
+		"The operator deletes a replica whose files were restored under its running node. Other restored directories "+
+			"stay.",
 		"Stop a node before you restore its files.")
 
 	IncompleteState = define("incomplete-state",
-		"The producers and the last stable offset of a replica with damaged records are not checked.",
+		"The producers and the last stable offset of a replica with damaged records are not checked, nor the "+
+			"producers of deleted records on a node that has lost files.",
 		"What is rebuilt from records is only as complete as they are.")
 
 	RenewedStorageMark = define("renewed-storage-mark",
@@ -123,6 +133,12 @@ var (
 	DeletionInSnapshot = define("deletion-in-snapshot",
 		"A node that has restarted, and has a snapshot, may keep the directory of a replica that it no longer has.",
 		"If it finds the change only in a snapshot of the metadata, it keeps the directory until you delete it.")
+
+	UnknownDirectory = define("unknown-directory",
+		"A start may keep the directory of a replica that it no longer has, if it cannot see that the directory "+
+			"belongs to its metadata log: the topic id is damaged, or the topic exists and the storage mark is "+
+			"missing.",
+		"No broker gives up a partition because another log does not assign it")
 
 	DeleteDelay = define("delete-delay",
 		"The renamed directories of the hostile client's deleted topics may stay: it sets any delay.",
@@ -143,6 +159,18 @@ var (
 		"The time of the nodes is not checked after half of the clocks or more were wrong.",
 		"If a majority is right, the true time lies in a range that follows from these readings; usually it is a "+
 			"single point.")
+
+	ClockTolerance = define("clock-tolerance",
+		"Things may expire early, and stored times be behind, if the time of a node is wrong by a few seconds at most.",
+		"A clock within two seconds of the range is used as it is.")
+
+	LatestTime = define("latest-time",
+		"A stored time may be as late as the clock that is furthest ahead.",
+		"| `Now.Wall` | the latest | times that are stored: commits, `LogAppendTime`, delete horizons |")
+
+	FastClock = define("fast-clock",
+		"A fetch may end early on a node whose monotonic clock runs fast.",
+		"Timeouts use the monotonic clock.")
 
 	PausedTimers = define("paused-timers",
 		"A member may outlive its timeout while the offsets topic is below its minimum ISR.",

@@ -2,7 +2,7 @@
 // request that would cause one.
 //
 //	covered.go    exemptions that a sentence of docs/design.md or docs/missing.md allows, with that sentence
-//	uncovered.go  exemptions without one: each hides a gap in the node, in the check or in the documents
+//	uncovered.go  exemptions without one: limits that were documented only later
 //
 //	a check --World.Exempts--> Set of the run --> sim.Verdict --> a sweep counts the runs of each
 //

@@ -3,7 +3,8 @@ package exemption
 // uncovered defines an exemption that no sentence allows. Do not add one: fix the node or the check.
 func uncovered(name, effect string) *Exemption { return define(name, effect, "") }
 
-// The node does this. "Limits that remain" in docs/missing.md tells users, but was written after these exemptions.
+// The node does this. "Limits that remain" in docs/missing.md and "A clock was wrong" in docs/recovery.md tell users,
+// but these sentences were written after the exemptions.
 var (
 	CorruptRead = uncovered("corrupt-read",
 		"A consumer may get damaged records, or miss them, until the node has found the damage. A fetch does not "+
@@ -18,42 +19,15 @@ var (
 			"with an older high watermark, and any node with old metadata. Excluding that would cost a round "+
 			"trip to other nodes for each read.")
 
-	InterruptedDeletion = uncovered("interrupted-deletion",
-		"After errors of a disk, a node that has restarted may keep the directory of a replica that it no longer "+
-			"has. A start tries only once, and deletes nothing in a log directory that lacks the storage mark.")
+	ReloadedCoordinator = uncovered("reloaded-coordinator",
+		"A coordinator that has loaded its log again lacks the unfinished rebalance of a classic group, accepts its "+
+			"heartbeats while it loads, and does not recognize a repeated epoch bump. Kafka's records lack that state.")
 
-	DeletionWithLoss = uncovered("deletion-with-loss",
-		"No records are deleted in runs that lose storage: a replica that starts empty resets the low watermark.")
-
-	WrappedSequence = uncovered("wrapped-sequence",
-		"A producer whose sequence numbers wrap to 0 before its first acknowledgement waits for that: the node would "+
-			"take the batch for its first one. Only the simulator's FirstSequence gets there.")
+	TooFewClocks = uncovered("too-few-clocks",
+		"A broker that has read fewer than half of the other clocks since its start, and only those that are "+
+			"behind, stores an old time. Excluding that would keep it from serving while most nodes are down.")
 
 	EarlierTopicRestored = uncovered("earlier-topic-restored",
 		"No segment of an earlier topic with the same name is restored: the node would take it for its own, "+
 			"because Kafka's segments have no topic id.")
-)
-
-// A check is left out in more cases than a sentence allows, because it cannot tell them apart.
-var (
-	Disturbed = uncovered("disturbed",
-		"Only runs without faults, reassignments and moves check: early ends of sessions and fetches, classic "+
-			"rebalances, restarts of static members, UNKNOWN_SERVER_ERROR and NOT_COORDINATOR for groups, repeated "+
-			"epoch bumps, lists of transactions, preferred elections, refused broker configs, files that a move "+
-			"leaves, and the administration of share groups before the faults end.")
-
-	AnyLostFile = uncovered("any-lost-file",
-		"No run that may lose files checks these, even for healthy nodes: leftover directories, the end of "+
-			"reassignments, deleted records, open transactions, last stable offsets of fetches, producers of deleted "+
-			"records, readiness, sums of metrics, the last move and draining. The workloads acls and management "+
-			"write no records there, and no dead letter topic is created automatically.")
-
-	AnyWrongClock = uncovered("any-wrong-clock",
-		"If any clock jumps, clients check no stored times and send no invalid timestamps, and no dead letter topic "+
-			"is created automatically. They do not check early expiry if a minority jumps by less than an hour, or "+
-			"also drifts.")
-
-	AnyLostQuorum = uncovered("any-lost-quorum",
-		"Runs that recover the quorum check neither cordons nor gaps in the store, and the models of groups and "+
-			"transactions change no topics, even if the newest metadata survive.")
 )

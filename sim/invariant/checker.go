@@ -27,7 +27,8 @@ type Checker struct {
 
 	coverage map[string]int // number of occurrences
 
-	hadWrongMajority bool // of the clocks
+	hadWrongMajority bool   // of the clocks
+	wrongClocks      uint64 // has a bit for each node whose clock was ever wrong
 
 	healed bool // all faults have ended and all replicas are in sync
 

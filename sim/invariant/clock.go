@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"math/bits"
 
 	"odradek/node/env"
 	"odradek/node/machine"
@@ -25,6 +26,7 @@ func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
 	for _, other := range x.w.Nodes() {
 		if other.ClockError() != 0 {
 			wrong++
+			x.wrongClocks |= 1 << other.Index()
 		}
 		if !other.WasRemoved { // otherwise some nodes do not read its clock
 			members++
@@ -34,11 +36,15 @@ func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
 	if !hasStarted || x.w.Exempts(exemption.WrongMajority, x.hadWrongMajority) {
 		return nil
 	}
-	truth, knowsTime := x.w.WallClock(), now.Earliest() > 0
+	truth := x.w.WallClock()
 	if ahead := now.Earliest() - truth; ahead > maxClockError {
 		return fmt.Errorf("expires-early: node %d deletes by a time that is %d ms ahead", id(n), ahead)
 	}
-	if behind := truth - now.Wall; behind > maxClockError && knowsTime {
+	behind, knowsTime := truth-now.Wall, now.Earliest() > 0
+	if behind <= maxClockError || (!knowsTime && !n.Up()) { // it stores nothing before it serves
+		return nil
+	}
+	if !x.w.Exempts(exemption.TooFewClocks, !knowsTime && bits.OnesCount64(x.wrongClocks) > 1) {
 		return fmt.Errorf("stores-old-time: node %d stores a time that is %d ms behind", id(n), behind)
 	}
 	return nil

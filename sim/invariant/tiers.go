@@ -84,7 +84,7 @@ func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteOb
 		return p.violation("object-damaged", "%s: %v", key, err)
 	}
 	x.store.seen[key] = objects
-	mayHaveGaps := p.remote.wasLocal || p.mayLoseCommitted || x.w.Exempts(exemption.AnyLostQuorum, x.w.LosesQuorum)
+	mayHaveGaps := p.remote.wasLocal || p.mayLoseCommitted || x.w.Exempts(exemption.LostMetadata, x.w.LosesMetadata)
 	for i := range objects {
 		if i > 0 && objects[i].Base != objects[i-1].End && !mayHaveGaps {
 			return p.violation("gap-in-store", "the offsets %d to %d are missing", objects[i-1].End, objects[i].Base-1)

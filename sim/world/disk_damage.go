@@ -52,6 +52,12 @@ func (n *Node) recordDamage() {
 // WasDamaged reports whether a fault has ever damaged files of the node.
 func (n *Node) WasDamaged() bool { return n.wasDamaged }
 
+// HasLostFiles reports whether files of the node were ever damaged, or its log directories were emptied.
+func (n *Node) HasLostFiles() bool { return n.wasDamaged || n.wasWiped }
+
+// HadDiskFailure reports whether a fault may have taken a log directory of the node offline.
+func (n *Node) HadDiskFailure() bool { return n.hadDiskFailure }
+
 // RunsOnDamagedFiles reports whether files were damaged since the running process started.
 func (n *Node) RunsOnDamagedFiles() bool { return n.incarnation < n.afterDamage }
 
@@ -146,14 +152,15 @@ func parentDir(path string) string { return path[:strings.LastIndex(path, "/")+1
 
 // matchesTarget reports whether a fault with target t can damage a file or directory.
 func matchesTarget(t faults.Target, path string, n *inode) bool {
-	names := splitPath(path)
-	name, metadata := names[len(names)-1], strings.Contains(path, "/__cluster_metadata")
+	top, _ := cutName(path)
+	depth, name := 1+strings.Count(path, "/"), path[len(parentDir(path)):]
+	metadata := strings.Contains(path, "/__cluster_metadata")
 	switch {
-	case len(names) == 1:
+	case depth == 1:
 		return t == faults.LogDir && isLogDir(name)
 	case n.dir:
 		return (t == faults.PartitionDir && !metadata) || (t == faults.MetadataDir && metadata)
-	case len(names) == 2 && isLogDir(names[0]):
+	case depth == 2 && isLogDir(top):
 		return (t == faults.Journal && journal.IsFile(name)) || (t == faults.Manifest && name == manifest.FileName) ||
 			(t == faults.Properties && name == "meta.properties")
 	case metadata && t == faults.Votes:
@@ -162,7 +169,7 @@ func matchesTarget(t faults.Target, path string, n *inode) bool {
 		return (t == faults.QuorumState && name == "quorum-state") ||
 			(t == faults.MetadataLog && name != "quorum-state")
 	}
-	return len(names) > 2 && matchesPartitionFile(t, name)
+	return depth > 2 && matchesPartitionFile(t, name)
 }
 
 // matchesPartitionFile reports whether a fault with target t can damage a partition's file with

@@ -10,10 +10,11 @@ import (
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/journal"
 )
 
-// HasAllBelow reports whether the disk has all records of a partition from offset 0 up to end,
+// HasAllBelow reports whether the disk has all records of a partition from its recorded start up to end,
 // both as processes see it and after a power cut.
 func (d *Disk) HasAllBelow(topic env.UUID, dir string, end int64) bool {
 	return d.logEnd(topic, dir, end, false) >= end && d.logEnd(topic, dir, end, true) >= end
@@ -34,13 +35,17 @@ func (d *Disk) logEnd(topic env.UUID, dir string, enough int64, durable bool) (e
 		return n.cached
 	}
 	found, logDir := false, d.LogDirOf(dir)
+	start := int64(0)
+	if point := d.tree.find(logDir+"/"+dir+"/"+checkpoint.PointFile, durable); point != nil {
+		start, _ = checkpoint.SyncedOffsets(bytes(point))
+	}
 	d.eachFile(logDir+"/"+dir, durable, func(name string, n *inode) {
 		digits, log := strings.CutSuffix(name, ".log")
 		base, err := strconv.ParseInt(digits, 10, 64)
-		if !log || err != nil || base != end {
+		if !log || err != nil || (base != end && base > start) {
 			return
 		}
-		found = true
+		found, end = true, base
 		for b, err := range record.Batches(bytes(n)) {
 			if err != nil || b.BaseOffset() != end {
 				return

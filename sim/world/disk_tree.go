@@ -29,11 +29,6 @@ func cutName(path string) (name, rest string) {
 	return name, rest
 }
 
-// splitPath returns the names in a path.
-func splitPath(path string) []string {
-	return strings.FieldsFunc(path, func(r rune) bool { return r == '/' })
-}
-
 // namedFile is a file in a directory.
 type namedFile struct {
 	name string
@@ -114,7 +109,7 @@ func (t *tree) link(dir *inode, name string, child *inode) {
 // mkdir creates a directory and its missing parents. It returns false if a file is in the way.
 func (t *tree) mkdir(path string) bool {
 	at := t.root
-	for _, name := range splitPath(path) {
+	for name, rest := cutName(path); name != ""; name, rest = cutName(rest) {
 		child := at.entries[name]
 		if child == nil {
 			child = newDir()

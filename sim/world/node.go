@@ -50,6 +50,7 @@ type Node struct {
 	backups        map[time.Duration]*inode // of all files, by the time at which they were made
 	hadDiskFailure bool                     // see mayStopNode
 	wasDamaged     bool                     // see WasDamaged
+	wasWiped       bool                     // see HasLostFiles
 	afterDamage    int                      // the first process that started after files were last damaged
 	isHeld         bool                     // see Hold
 	movedAddrs     map[string]string        // by listener, see SetAddr
@@ -242,6 +243,7 @@ func (n *Node) PowerCut() {
 func (n *Node) Wipe() {
 	n.PowerCut()
 	n.replaceDisk()
+	n.wasWiped = true
 	n.changeFullFaults(0)
 }
 
@@ -252,6 +254,7 @@ func (n *Node) WipeLogs() {
 	for _, dir := range n.disk.LogDirs() {
 		n.disk.Empty(dir)
 	}
+	n.wasWiped = true
 }
 
 // TruncateLog is a power cut after which the end of one partition's log is missing, from a

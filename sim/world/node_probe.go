@@ -79,6 +79,27 @@ func (n *Node) Image() *meta.Image {
 	return nil
 }
 
+// Tenure identifies the coordinators that a process runs for the partitions of a topic. It changes whenever one of
+// them begins to load its log.
+type Tenure struct {
+	Node, Incarnation int
+	Starts            int // of coordinators in this process
+}
+
+// Tenure returns the present tenure of the node's coordinators for a topic.
+func (n *Node) Tenure(topic string) Tenure {
+	t := Tenure{Node: n.index, Incarnation: n.incarnation}
+	if n.process == nil {
+		return t
+	}
+	for _, b := range n.process.mailboxes {
+		if shard, ok := b.machine.(interface{ CoordinatorStarts(topic string) int }); ok {
+			t.Starts += shard.CoordinatorStarts(topic)
+		}
+	}
+	return t
+}
+
 // NewestImage returns the newest metadata that any node has replayed; nil if no node runs.
 func (w *World) NewestImage() (newest *meta.Image) {
 	for _, n := range w.nodes {

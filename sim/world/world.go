@@ -49,6 +49,8 @@ type World struct {
 	NothingDeleted bool
 	// LosesQuorum means that most voters may lose their storage, with their replicas.
 	LosesQuorum bool
+	// LosesMetadata means that no copy of the newest metadata survives that.
+	LosesMetadata bool
 	// HasFlippedRecords means that a fault has flipped a bit in a segment.
 	HasFlippedRecords bool
 	// Exemptions are those that have applied so far.

@@ -23,7 +23,7 @@ func (p *accessProbe) produce() kmsg.Request {
 	}
 	batch := kafka.BuildBatch(build, []record.Record{{Timestamp: p.WallClock(), Value: []byte("x")}})
 	partition := kmsg.ProduceRequestTopicPartition{Records: batch}
-	if build.Transactional || !p.KeepsStorage() {
+	if build.Transactional || p.MayLoseOwnTopics() {
 		partition.Partition = kafka.MissingID
 	}
 	for _, name := range p.requireEach(opWrite, topicType, p.topicsByID(13)) {

@@ -22,10 +22,9 @@ const (
 	cleanupTimeout = 100 * time.Second
 )
 
-// awaitCleanup reports what find describes, unless it ends in time. A node that has lost storage or metadata may keep
-// directories for the operator. A small run has no such phase.
+// awaitCleanup reports what find describes, unless it ends in time. A small run has no such phase.
 func (a *Workload) awaitCleanup(timeout time.Duration, find func() string) {
-	if !a.Conditions.Small && a.KeepsStorage() && a.World.NewestImage() != nil {
+	if !a.Conditions.Small && a.World.NewestImage() != nil {
 		a.Eventually(timeout, find)
 	}
 }
@@ -37,48 +36,59 @@ func (a *Workload) beforeRestart() error {
 		return a.findDirectory(func(n *world.Node, name string) bool {
 			return im != nil && !strings.HasSuffix(name, "-delete") && !hasReplica(im, n, name) &&
 				!a.Exempts(exemption.StrayDirectory, strings.HasSuffix(name, "-stray")) &&
-				!a.mayHaveMissedDeletion(n)
+				!a.mayKeep(n, name)
 		})
 	})
 	return a.deleteAllRecords()
 }
 
-// mayHaveMissedDeletion reports whether a start of a node may have left the directory of a deleted replica.
-func (a *Workload) mayHaveMissedDeletion(n *world.Node) bool {
+// mayKeep reports whether a node may keep the directory of a replica that it no longer has, because it cannot see
+// that its metadata have taken the replica away.
+func (a *Workload) mayKeep(n *world.Node, name string) bool {
 	isSnapshot := func(file string) bool {
 		return path.Ext(file) == ".checkpoint" && !strings.HasPrefix(path.Base(file), "00000000000000000000")
 	}
-	isDiskError := func(f faults.Fault) bool {
-		return f.Kind.OnDir() || f.Kind.DamagesFiles() || slices.Contains([]faults.Kind{
-			faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate,
-			faults.NoSpace, faults.DiskFull, faults.SpaceLimit,
-		}, f.Kind)
+	if a.Exempts(exemption.RestoreWhileRunning, a.RunsOnRestoredFiles(n)) {
+		return true
 	}
-	return n.Incarnation() > 0 &&
-		(a.Exempts(exemption.DeletionInSnapshot, slices.ContainsFunc(n.Disk().Paths(), isSnapshot)) ||
-			a.Exempts(exemption.InterruptedDeletion, slices.ContainsFunc(a.Plan, isDiskError)))
+	if n.Incarnation() == 0 {
+		return false
+	}
+	if a.Exempts(exemption.DeletionInSnapshot, slices.ContainsFunc(n.Disk().Paths(), isSnapshot)) {
+		return true
+	}
+	removesID := func(f faults.Fault) bool {
+		targets := []faults.Target{faults.Checkpoint, faults.PartitionDir, faults.LogDir}
+		return f.On == n.Index() && f.Kind.DamagesFiles() && slices.Contains(targets, f.File.Target)
+	}
+	mayLackMark := n.HadDiskFailure() && a.World.NewestImage().HasTopic(topicOf(name))
+	return a.Exempts(exemption.UnknownDirectory, mayLackMark || slices.ContainsFunc(a.Plan, removesID))
 }
+
+// topicOf returns the topic in the name of a partition's directory.
+func topicOf(name string) string { return name[:max(strings.LastIndex(name, "-"), 0)] }
 
 // checkCleanup checks that all reassignments end, and that the renamed directories of deleted topics are removed.
 func (a *Workload) checkCleanup() error {
 	a.awaitCleanup(cleanupTimeout, func() string {
-		isDue := func(_ *world.Node, name string) bool {
+		isDue := func(n *world.Node, name string) bool {
 			return strings.HasSuffix(name, "-delete") && a.ExpiresOnTime() &&
-				!a.Exempts(exemption.DeleteDelay, strings.HasPrefix(name, hostile.OwnPrefix))
+				!a.Exempts(exemption.DeleteDelay, strings.HasPrefix(name, hostile.OwnPrefix)) &&
+				!a.Exempts(exemption.RestoreWhileRunning, a.RunsOnRestoredFiles(n))
 		}
-		return cmp.Or(findReassignment(a.World.NewestImage()), a.findDirectory(isDue))
+		return cmp.Or(a.findReassignment(a.World.NewestImage()), a.findDirectory(isDue))
 	})
 	return nil
 }
 
 // findReassignment describes a reassignment that is in progress; "" if there is none.
-func findReassignment(im *meta.Image) string {
+func (a *Workload) findReassignment(im *meta.Image) string {
 	if im == nil {
 		return "no node runs"
 	}
 	for t := range im.Topics() {
 		for _, p := range t.Partitions {
-			if len(p.Adding)+len(p.Removing) > 0 {
+			if len(p.Adding)+len(p.Removing) > 0 && !a.IsLost(&p) {
 				return fmt.Sprintf("%s-%d is being reassigned, with replicas %v and ISR %v",
 					t.Name, p.Index, p.Replicas, p.ISR)
 			}
@@ -89,7 +99,7 @@ func findReassignment(im *meta.Image) string {
 
 // hasReplica reports whether a node is a replica of the partition with a directory name.
 func hasReplica(im *meta.Image, n *world.Node, name string) bool {
-	t := im.Topic(name[:max(strings.LastIndex(name, "-"), 0)])
+	t := im.Topic(topicOf(name))
 	return t != nil && slices.ContainsFunc(t.Partitions, func(p meta.Partition) bool {
 		return logdir.DirName(t.Name, p.Index) == name && slices.Contains(p.Replicas, int32(n.Index())+1)
 	})
@@ -100,7 +110,8 @@ func (a *Workload) findDirectory(isLeftOver func(n *world.Node, name string) boo
 	for _, n := range a.World.Nodes() {
 		for _, file := range n.Disk().Paths() {
 			name := path.Base(path.Dir(file))
-			if path.Ext(file) == ".log" && name != "__cluster_metadata-0" && isLeftOver(n, name) {
+			isOfNode := name != logdir.MetadataLog && !strings.Contains(file, ".bak/") // a fault renames to that
+			if path.Ext(file) == ".log" && isOfNode && isLeftOver(n, name) {
 				return fmt.Sprintf("not-removed: node %d has %s, but no such replica", n.Index(), file)
 			}
 		}

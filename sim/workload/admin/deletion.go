@@ -6,6 +6,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/meta"
 	"odradek/node/storage/checkpoint"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/kafka"
 )
 
@@ -13,7 +14,7 @@ import (
 // acknowledged. They would come back with its election. was is the partition at the time of the request.
 func (a *Workload) checkDeleted(t kafka.Partition, node int, was *meta.Partition, lowWatermark int64) {
 	p := a.NewestPartition(t)
-	if was == nil || p == nil || !a.KeepsAllFiles() || p.LeaderEpoch != was.LeaderEpoch || int(p.Leader) != node+1 {
+	if was == nil || p == nil || a.LosesMetadata() || p.LeaderEpoch != was.LeaderEpoch || int(p.Leader) != node+1 {
 		return
 	}
 	if p.PartitionEpoch != was.PartitionEpoch && a.params.ChangesMinISR() {
@@ -33,7 +34,8 @@ func (a *Workload) checkDeleted(t kafka.Partition, node int, was *meta.Partition
 		if l := a.World.NewestImage().TopicByID(t.TopicID).RemoteLog(t.Index); l.Kind == meta.Tiered {
 			start = max(start, l.Start) // no leader serves records before it
 		}
-		if hasFiles && start < lowWatermark {
+		if hasFiles && start < lowWatermark &&
+			!a.Exempts(exemption.DamagedReplica, a.Nodes[kafka.NodeIndex(id, 0)].WasDamaged()) {
 			a.ReportError("deleted-records-kept: %s: the records below %d were deleted, but the log of node %d starts "+
 				"at %d; the ISR is %v, the ELR %v",
 				logdir.DirName(t.Topic, t.Index), lowWatermark, id, start, p.ISR, p.ELR)

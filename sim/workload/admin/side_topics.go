@@ -53,8 +53,7 @@ func (a *Workload) changeTopics(s *client.Script) {
 // partition has only records that were sent to this topic, not to an earlier one of the same name,
 // and all that were acknowledged.
 func (a *Workload) writeSideRecord(s *client.Script, name string) {
-	// min.insync.replicas is 1 here, so that losing one disk may lose records
-	if a.Exempts(exemption.LossBudget, a.Conditions.LosesStorage && a.World.IsDamaged == nil) {
+	if a.MayLoseOwnTopics() {
 		return
 	}
 	t := a.DescribeTopic(s, name)

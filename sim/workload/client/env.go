@@ -20,7 +20,7 @@ import (
 )
 
 // Env is what the clients of a run share: the world, the parameters, the history and the topics. It has no state
-// of single workloads, and knows nothing of the phases, except that the driver sets Stopped.
+// of single workloads. The driver runs the phases, and sets Stopped at the end of each that sends requests.
 type Env struct {
 	World      *world.World
 	Nodes      []*world.Node // the brokers; clients do not use other nodes
@@ -28,8 +28,9 @@ type Env struct {
 	Conditions workload.Conditions
 	Plan       faults.Plan
 	config     *config.Broker // see Setting
-	Stopped    bool           // clients start no new requests
-	scripts    []*Script      // that may be waiting
+	clocks     clockFaults
+	Stopped    bool      // clients start no new requests
+	scripts    []*Script // that may be waiting
 
 	History   *checker.History
 	processes int32    // of the history
@@ -46,6 +47,7 @@ type Env struct {
 func NewEnv(w *world.World, k workload.Params, c workload.Conditions, plan faults.Plan) *Env {
 	e := &Env{
 		World: w, Nodes: w.Nodes()[:c.Cluster.Brokers], Params: k, Conditions: c, Plan: plan,
+		clocks:  clockFaultsOf(plan),
 		History: checker.NewHistory(), Values: &Values{format: k.Formats},
 		producerIDs: map[int64]string{}, KnownEnds: map[kafka.Partition]int64{},
 	}
@@ -107,8 +109,11 @@ func (e *Env) FlipsRecords() bool {
 // MayBeDeposed reports whether a response may come from a leader or coordinator that has a successor.
 func (e *Env) MayBeDeposed() bool { return e.Exempts(exemption.DeposedNode, len(e.Nodes) > 1) }
 
-// Undisturbed is HasStableLeaders for a check of a response, which should also hold under faults.
-func (e *Env) Undisturbed() bool { return !e.Exempts(exemption.Disturbed, !e.HasStableLeaders()) }
+// MayHaveReloaded reports whether a fault or a restart may have replaced the coordinator of an earlier tenure.
+func (e *Env) MayHaveReloaded(was, is world.Tenure) bool {
+	isSameProcess := was.Node == is.Node && was.Incarnation == is.Incarnation
+	return e.Exempts(exemption.ReloadedCoordinator, was != is && !(isSameProcess && e.HasStableLeaders()))
+}
 
 // HasStableLeaders reports whether no leader can change during the workload, because there are no faults,
 // reassignments or gaps. A move between log directories restarts a coordinator. This is the premise of upper bounds
@@ -118,31 +123,6 @@ func (e *Env) HasStableLeaders() bool {
 	hasMoves = hasMoves || (e.Params.Moves.Pause > 0 && e.Conditions.Cluster.LogDirs > 1)
 	hasFaults := len(e.Plan) > 0 || e.Conditions.LosesQuorum
 	return !hasFaults && !hasMoves && !e.Params.IsLong()
-}
-
-// HasExactClocks reports whether the wall clocks of all nodes are that of the clients.
-func (e *Env) HasExactClocks() bool { return !e.Exempts(exemption.AnyWrongClock, e.hasClockJumps()) }
-
-// ExpiresOnTime reports whether no wrong clock can delay a deletion.
-func (e *Env) ExpiresOnTime() bool { return !e.Exempts(exemption.LateDeletion, e.hasClockJumps()) }
-
-func (e *Env) hasClockJumps() bool {
-	return slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Clock })
-}
-
-// OutvotesWrongClocks reports whether nothing may expire early: the clocks are exact, or a minority is wrong by days.
-// A node tolerates small errors, and relies on its monotonic clock while its wall clock is wrong.
-func (e *Env) OutvotesWrongClocks() bool {
-	wrong, hasSmallJump := map[int]bool{}, false
-	for _, f := range e.Plan {
-		if f.Kind == faults.Clock {
-			wrong[f.On] = true
-			hasSmallJump = hasSmallJump || f.Delay.Abs() < time.Hour
-		}
-	}
-	drifts := slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind == faults.Drift && wrong[f.On] })
-	return !e.Exempts(exemption.WrongMajority, 2*len(wrong) >= len(e.World.Nodes())) &&
-		!e.Exempts(exemption.AnyWrongClock, hasSmallJump || drifts)
 }
 
 // OneIn reports true in one of n cases, and never if n is 0.
@@ -195,20 +175,29 @@ func (e *Env) EachReplicaFile(
 	disk.EachWritten(disk.AssignedLogDirOf(name, assigned)+"/"+name, visit)
 }
 
-// KeepsStorage is Conditions.KeepsStorage for a check.
-func (e *Env) KeepsStorage() bool {
-	return !e.Exempts(exemption.AnyLostFile, !e.Conditions.KeepsStorage())
+// MayLoseOwnTopics reports whether the topics that a workload creates for itself may lose records. The loss budget
+// waits for them only if files are damaged, not if disks are lost.
+func (e *Env) MayLoseOwnTopics() bool {
+	return e.Exempts(exemption.LossBudget, e.Conditions.LosesStorage && e.World.IsDamaged == nil)
 }
 
-// KeepsAllFiles reports whether no fault of the run removes or damages files.
-func (e *Env) KeepsAllFiles() bool {
-	return e.KeepsStorage() && !e.Exempts(exemption.LostMetadata, e.Conditions.LosesMetadata)
+// LosesMetadata reports whether committed changes of the metadata are lost.
+func (e *Env) LosesMetadata() bool {
+	return e.Exempts(exemption.LostMetadata, e.Conditions.LosesMetadata)
 }
 
-// MayLoseFiles reports whether a replica may lose files, or be replaced by an empty one.
-func (e *Env) MayLoseFiles() bool {
-	damages := slices.ContainsFunc(e.Plan, func(f faults.Fault) bool { return f.Kind.DamagesFiles() })
-	return e.Exempts(exemption.AnyLostFile, damages || e.Conditions.LosesStorage || e.Conditions.LosesQuorum)
+// IsLost reports whether a partition stays offline, because the replicas with all its records have lost files.
+func (e *Env) IsLost(p *meta.Partition) bool {
+	hasLostFiles := func(id int32) bool { return e.Nodes[kafka.NodeIndex(id, 0)].HasLostFiles() }
+	return e.Exempts(exemption.NoCopyLeft, p.HasNoEligibleReplica() && slices.ContainsFunc(p.Replicas, hasLostFiles))
+}
+
+// RunsOnRestoredFiles reports whether files of a node may have been restored since its process started.
+func (e *Env) RunsOnRestoredFiles(n *world.Node) bool {
+	restores := func(f faults.Fault) bool {
+		return f.On == n.Index() && f.Kind == faults.FileDamage && f.File.Action == faults.Restore
+	}
+	return n.RunsOnDamagedFiles() && slices.ContainsFunc(e.Plan, restores)
 }
 
 // MayHaveExpired reports whether a partition may have removed a producer whose last batch has a timestamp, in ms.

@@ -78,7 +78,7 @@ func (e *Env) CheckRecord(at kafka.Partition, b record.Batch, r record.Record) {
 		e.ReportError("%v has the record %+v, but %+v was sent", at.ForChecker(), r, want)
 	case k.AppendTime != (b.TimestampType() == record.LogAppendTime):
 		e.ReportError("offset %d of %v has the timestamp type %v", r.Offset, at.ForChecker(), b.TimestampType())
-	case k.AppendTime && (r.Timestamp < sent.createdAt || r.Timestamp > e.WallClock()) && e.HasExactClocks():
+	case k.AppendTime && !e.IsStoredTime(r.Timestamp, sent.createdAt, e.WallClock()):
 		e.ReportError("offset %d of %v has the append time %d, but was sent at %d and read at %d",
 			r.Offset, at.ForChecker(), r.Timestamp, sent.createdAt, e.WallClock())
 	case k.Codec != "" && k.Codec != workload.CompressionTypes[b.Codec()]:

@@ -66,7 +66,7 @@ func (c *keyReader) checkRemoved(offset int64, r *keyRecord) {
 // its record r was in the log (KIP-534).
 func (c *keyReader) checkHorizon(b record.Batch, r *keyRecord) {
 	cleanedAt := b.BaseTimestamp() - c.Params.Compaction.DeleteRetention.Milliseconds()
-	if (cleanedAt < r.sentAt || cleanedAt > c.WallClock()) && c.HasExactClocks() {
+	if !c.IsStoredTime(cleanedAt, r.sentAt, c.WallClock()) {
 		c.ReportError("the delete horizon at offset %d counts from %d, but the batch was sent at %d and read at %d",
 			b.BaseOffset(), cleanedAt, r.sentAt, c.WallClock())
 	}

@@ -60,11 +60,22 @@ func (d *Driver) checkerOptions() checker.Options {
 		o.HasTxnMarkers, o.Allow = workload.IsTxnTopic, checker.AllowedByKafka()
 	}
 	o.Allow = append(o.Allow, d.allowed...)
+	if d.env.Exempts(exemption.LostRecoveryPoint, d.mayHaveLostDeletion()) {
+		o.Allow = append(o.Allow, "log-start-went-back", "read-below-log-start")
+	}
 	if k.HasShareGroups() {
 		o.HasGaps = func(topic string) bool { return topic == workload.QueueTopic }
 		o.ShareGroups = []checker.ShareGroup{checkedShareGroup(d.env)}
 	}
 	return o
+}
+
+// mayHaveLostDeletion reports whether records are deleted, and a fault removes or replaces a recovery point.
+func (d *Driver) mayHaveLostDeletion() bool {
+	targets := []faults.Target{faults.RecoveryPoint, faults.PartitionDir, faults.LogDir}
+	hitsPoint := func(f faults.Fault) bool { return f.Kind.DamagesFiles() && slices.Contains(targets, f.File.Target) }
+	k := d.env.Params
+	return (k.Retention > 0 || k.Admin.DeleteRecordsEvery > 0) && slices.ContainsFunc(d.env.Plan, hitsPoint)
 }
 
 func hasAcksOne(k workload.ProducerParams) bool { return k.Acks == 1 }

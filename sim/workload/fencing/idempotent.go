@@ -103,14 +103,13 @@ func (m *idempotentModel) append() bool {
 	b := kafka.BuildBatch(m.builder(m.session, m.sequence), records)
 	got, ok, isClean := m.send(b, nil)
 	hasAppendTime := m.Params.Formats.AppendTime
-	isInTime := b.MaxTimestamp() <= got.LogAppendTime && got.LogAppendTime <= m.WallClock()
 	switch {
 	case !ok:
 		return false
 	case got.BaseOffset < m.end:
 		return m.fail("%s is at offset %d, before the previous one", m.describeBatch(b), got.BaseOffset)
 	case !hasAppendTime && isClean && got.LogAppendTime != record.NoTimestamp, // a duplicate has one, as in Kafka
-		hasAppendTime && m.HasExactClocks() && !isInTime:
+		hasAppendTime && !m.IsStoredTime(got.LogAppendTime, b.MaxTimestamp(), m.WallClock()):
 		return m.fail("%s has the append time %d", m.describeBatch(b), got.LogAppendTime)
 	}
 	m.batches, m.sequence = append(m.batches, ackedBatch{b, got}), kafka.SequenceAfter(m.sequence, len(records))
@@ -181,14 +180,14 @@ func (m *idempotentModel) sendInvalid() bool {
 	if rng.IntN(2) == 0 {
 		build.ProducerID += firstUnusedID
 	}
-	checksTime := !m.Params.Formats.AppendTime && m.HasExactClocks()
+	checksTime := !m.Params.Formats.AppendTime && m.HasRightMajority()
 	switch kind := rng.IntN(6); {
 	case kind == 0 && m.at.Topic == compactedFencingTopic:
 		r.Key = nil
 	case kind == 1 && checksTime:
-		r.Timestamp, want = r.Timestamp-fencingMaxAge.Milliseconds()-1, kerr.InvalidTimestamp
+		r.Timestamp, want = r.Timestamp-(fencingMaxAge+m.ClockLag()).Milliseconds()-1, kerr.InvalidTimestamp
 	case kind == 2 && checksTime:
-		r.Timestamp, want = r.Timestamp+(time.Hour+10*time.Minute).Milliseconds(), kerr.InvalidTimestamp
+		r.Timestamp, want = r.Timestamp+(time.Hour+10*time.Minute+m.ClockLead()).Milliseconds(), kerr.InvalidTimestamp
 	case kind == 3:
 		r.Value, want = make([]byte, fencingMaxBytes), kerr.MessageTooLarge
 	case kind == 4:

@@ -9,7 +9,6 @@ import (
 
 	"odradek/checker"
 	"odradek/node/wire"
-	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 )
@@ -17,7 +16,7 @@ import (
 // changePolicy ends the workload. Its compacted topic must refuse DeleteRecords. When it gets the policy
 // "compact,delete" and a short retention, it must lose all its records.
 func (x *fencing) changePolicy() error {
-	if x.Exempts(exemption.DeletionWithLoss, x.Conditions.KeepsRecords) || x.FlipsRecords() || x.Params.IsLong() {
+	if x.Conditions.KeepsRecords || x.FlipsRecords() || x.Params.IsLong() {
 		return nil
 	}
 	if x.Conditions.Small && x.Params.Retention == 0 { // the nodes check retention only every five minutes

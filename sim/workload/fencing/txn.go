@@ -173,16 +173,15 @@ func (m *txnModel) initProducer() bool {
 // bumpEpoch requests the next epoch for the producer (KIP-360), and repeats the request as if the response were lost.
 // Only the coordinator that has sent the response has to recognize that.
 func (m *txnModel) bumpEpoch() bool {
-	req := m.initRequest(m.session)
+	req, tenure := m.initRequest(m.session), m.soleTenure()
 	resp, ok := m.change(req).(*kmsg.InitProducerIDResponse)
 	if !ok || !m.beginSession(kafka.ProducerSession{ProducerID: resp.ProducerID, Epoch: resp.ProducerEpoch}, txnEmpty) {
 		return false
 	}
-	want := []int16{0}
-	if !m.isQuiet() {
-		want = append(want, kerr.ProducerFenced.Code, kerr.InvalidProducerEpoch.Code)
+	resp, ok = m.send(req, 0, kerr.ProducerFenced.Code, kerr.InvalidProducerEpoch.Code).(*kmsg.InitProducerIDResponse)
+	if ok && resp.ErrorCode != 0 && !m.isVoid() && !m.MayBeDeposed() && !m.MayHaveReloaded(tenure, m.soleTenure()) {
+		return m.fail("%s: the same InitProducerId gets %s now", m, kafka.CodeName(resp.ErrorCode))
 	}
-	resp, ok = m.send(req, want...).(*kmsg.InitProducerIDResponse)
 	if ok && resp.ErrorCode == 0 &&
 		m.session != (kafka.ProducerSession{ProducerID: resp.ProducerID, Epoch: resp.ProducerEpoch}) {
 		return !m.isVoid() && m.fail("%s: the same InitProducerId gets epoch %d now", m, resp.ProducerEpoch)

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/kafka"
 )
 
@@ -96,13 +97,13 @@ func (m *txnModel) raceBatch(sequence int32) record.Batch {
 // has completed the last one.
 func (m *txnModel) checkNothingOpen(t kafka.Partition) {
 	p := m.NewestPartition(t)
-	if p == nil || p.Leader < 1 || !m.KeepsAllFiles() {
+	if p == nil || p.Leader < 1 || m.LosesMetadata() {
 		return
 	}
 	req := kmsg.NewPtrDescribeProducersRequest()
 	req.Topics = []kmsg.DescribeProducersRequestTopic{{Topic: t.Topic, Partitions: []int32{t.Index}}}
 	resp, err := m.script.Call(m.client, kafka.NodeIndex(p.Leader, 0), req)
-	if err != nil {
+	if err != nil || m.Exempts(exemption.IncompleteState, m.Nodes[kafka.NodeIndex(p.Leader, 0)].WasDamaged()) {
 		return
 	}
 	for _, x := range resp.(*kmsg.DescribeProducersResponse).Topics[0].Partitions[0].ActiveProducers {

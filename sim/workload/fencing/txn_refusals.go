@@ -11,7 +11,6 @@ import (
 
 	"odradek/node/config"
 	"odradek/node/record"
-	"odradek/sim/exemption"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
 )
@@ -184,8 +183,7 @@ func (m *txnModel) useInvalidID() bool {
 // addDeletedTopic sometimes adds a topic to the transaction, deletes it, and ends the transaction. The other partitions
 // must get their markers.
 func (m *txnModel) addDeletedTopic() bool {
-	if m.state != txnOngoing || m.Exempts(exemption.AnyLostQuorum, m.Conditions.LosesQuorum) ||
-		m.World.Rand.IntN(4) > 0 {
+	if m.state != txnOngoing || m.LosesMetadata() || m.World.Rand.IntN(4) > 0 {
 		return true
 	}
 	t := kafka.Partition{Topic: m.newName()}

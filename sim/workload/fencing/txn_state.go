@@ -11,6 +11,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/config"
+	"odradek/node/meta"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -28,7 +29,10 @@ type txnDescription = kmsg.DescribeTransactionsResponseTransactionState
 func (m *txnModel) String() string { return fmt.Sprintf("%s is %s with %+v", m.id, m.state, m.session) }
 
 // isQuiet reports whether coordinators stay where they are, and their timers are punctual.
-func (m *txnModel) isQuiet() bool { return m.Undisturbed() && !m.Stopped && !m.MayBeDeposed() }
+func (m *txnModel) isQuiet() bool { return m.HasStableLeaders() && !m.Stopped && !m.MayBeDeposed() }
+
+// soleTenure returns the tenure of the coordinators, if there is only one broker.
+func (m *txnModel) soleTenure() world.Tenure { return m.Nodes[0].Tenure(meta.TransactionsTopic) }
 
 // isVoid reports whether the transaction may have timed out by now, or the transactional id may have expired.
 func (m *txnModel) isVoid() bool {
@@ -104,8 +108,8 @@ func (m *txnModel) matches(got txnDescription) bool {
 			count++
 		}
 	}
-	began := time.Duration(got.StartTimestamp-world.WallStart) * time.Millisecond
-	if m.state == txnOngoing && m.HasExactClocks() && (began < m.began.from-time.Millisecond || began > m.began.to) {
+	from, to := world.WallStart+m.began.from.Milliseconds(), world.WallStart+m.began.to.Milliseconds()
+	if m.state == txnOngoing && !m.IsStoredTime(got.StartTimestamp, from, to) {
 		return false
 	}
 	session := kafka.ProducerSession{ProducerID: got.ProducerID, Epoch: got.ProducerEpoch}
@@ -191,10 +195,11 @@ func (m *txnModel) list() bool {
 		req.ProducerIDFilters = []int64{firstUnusedID, m.session.ProducerID + world.OneOf[int64](rng, 0, 0, 1)}
 		isListed = isListed && req.ProducerIDFilters[1] == m.session.ProducerID
 	}
-	if m.state == txnOngoing && m.HasExactClocks() && rng.IntN(2) == 0 {
-		belowAge := (m.World.Now()-m.began.to)/2 - 2*time.Millisecond
-		req.DurationFilterMillis = world.OneOf(rng, belowAge, m.timeout).Milliseconds()
-		isListed = isListed && req.DurationFilterMillis != m.timeout.Milliseconds()
+	if m.state == txnOngoing && rng.IntN(2) == 0 && m.HasRightMajority() {
+		doubt := m.ClockLead() + m.ClockLag()
+		belowAge, aboveAge := (m.World.Now()-m.began.to)/2-2*time.Millisecond-doubt, m.timeout+doubt
+		req.DurationFilterMillis = world.OneOf(rng, belowAge, aboveAge).Milliseconds() // a negative one is no filter
+		isListed = isListed && req.DurationFilterMillis != aboveAge.Milliseconds()
 	}
 	if rng.IntN(2) == 0 {
 		pattern := world.OneOf(rng, "", m.id, "f.*-[0-9]+", "fencing", "(", deepestPattern)
@@ -212,6 +217,7 @@ func (m *txnModel) list() bool {
 func (m *txnModel) expectListed(req *kmsg.ListTransactionsRequest, isListed bool) bool {
 	type entry = kmsg.ListTransactionsResponseTransactionState
 	return m.expect(m.isVoid, func() (string, bool) {
+		tenure := m.soleTenure()
 		resp, code := m.sendOnce(req)
 		if code != 0 {
 			return "ListTransactions gets " + kafka.CodeName(code), false
@@ -222,8 +228,9 @@ func (m *txnModel) expectListed(req *kmsg.ListTransactionsRequest, isListed bool
 		if (isListed && isRight) || (!isListed && i < 0) {
 			return "", true
 		}
+		hadLeader := i >= 0 || (m.fetchState().State != "" && m.soleTenure() == tenure)
 		m.node = -1
-		return fmt.Sprintf("%s, but %s gets %+v", m, describeRequest(req), all), m.isQuiet()
+		return fmt.Sprintf("%s, but %s gets %+v", m, describeRequest(req), all), hadLeader
 	})
 }
 

@@ -125,7 +125,7 @@ func (c *modelClient) assignAsLeader(
 			return slices.Equal(row.ProtocolMetadata, m.subscription(*joined.Protocol))
 		})
 		if at < 0 || len(joined.Members) != len(g.members) {
-			g.failUnlessDisturbed("it has %d members, but the leader got %.100v", len(g.members), joined.Members)
+			g.failUnlessReloaded("it has %d members, but the leader got %.100v", len(g.members), joined.Members)
 			return nil
 		}
 		rows[i].MemberID = joined.Members[at].MemberID
@@ -134,7 +134,7 @@ func (c *modelClient) assignAsLeader(
 		}
 	}
 	if 2*votes < len(g.members) {
-		g.failUnlessDisturbed("only %d of its %d members prefer %s", votes, len(g.members), *joined.Protocol)
+		g.failUnlessReloaded("only %d of its %d members prefer %s", votes, len(g.members), *joined.Protocol)
 	}
 	partitions := make([][]kafka.Partition, len(g.members))
 	for _, p := range c.topics.partitions() {

@@ -92,7 +92,7 @@ func (g *modelGroup) compareDescriptions(got []memberDescription, subscriptionOf
 ) {
 	report := g.fail
 	if g.isChanging && !g.isConsumer {
-		report = g.failUnlessDisturbed
+		report = g.failUnlessReloaded
 	}
 	for _, m := range g.members {
 		want := memberDescription{m.id, textOf(m.instance), m.client.Name, subscriptionOf(m), m.assigned}

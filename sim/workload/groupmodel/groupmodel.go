@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"odradek/checker"
+	"odradek/node/meta"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/world"
@@ -84,11 +85,7 @@ func Phases(e *client.Env) client.Phases {
 		Start:   func() { c.run(c.work) },
 		IsIdle:  func() bool { return c.link.script.IsDone },
 		Pending: func() string { return "the client with a model of its groups waits for " + c.link.lastRequest },
-		BeforeRestart: func() error {
-			c.reporter.hasRestarted = true
-			return nil
-		},
-		Resume: func() { c.run(c.resumeWork) },
+		Resume:  func() { c.run(c.resumeWork) },
 		Check: func() error {
 			err := c.await("make its last checks", c.checkAtEnd)
 			if err == nil {
@@ -191,9 +188,9 @@ func (g *modelGroup) fail(format string, args ...any) {
 	g.isAbandoned = true
 }
 
-// failUnlessDisturbed is fail for a response that a reload during a change may explain.
-func (g *modelGroup) failUnlessDisturbed(format string, args ...any) {
-	if g.reporter.isUndisturbed() {
+// failUnlessReloaded is fail for a response that a reload during a change may explain.
+func (g *modelGroup) failUnlessReloaded(format string, args ...any) {
+	if !g.reporter.mayHaveReloaded() {
 		g.fail(format, args...)
 	}
 	g.isAbandoned = true
@@ -201,8 +198,8 @@ func (g *modelGroup) failUnlessDisturbed(format string, args ...any) {
 
 // modelReporter reports the errors that a modelClient and its parts find.
 type modelReporter struct {
-	env          *client.Env
-	hasRestarted bool // the nodes may have been restarted at the end of the workload
+	env    *client.Env
+	tenure world.Tenure // of the coordinator before the last barrier
 }
 
 // report reports a wrong response, with the time.
@@ -210,5 +207,7 @@ func (r *modelReporter) report(format string, args ...any) {
 	r.env.ReportError("at %v, %s", r.env.World.Now(), fmt.Sprintf(format, args...))
 }
 
-// isUndisturbed reports whether no coordinator can have loaded its groups again.
-func (r *modelReporter) isUndisturbed() bool { return r.env.Undisturbed() && !r.hasRestarted }
+// mayHaveReloaded reports whether the coordinator may have loaded its groups again since the last barrier.
+func (r *modelReporter) mayHaveReloaded() bool {
+	return r.env.MayHaveReloaded(r.tenure, r.env.Nodes[r.tenure.Node].Tenure(meta.OffsetsTopic))
+}

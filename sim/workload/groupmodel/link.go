@@ -9,8 +9,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/meta"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
+	"odradek/sim/world"
 )
 
 // coordinatorLink is the connection of a modelClient to the coordinator of all its groups.
@@ -91,11 +93,12 @@ func (l *coordinatorLink) connect() {
 		l.lastRequest = "a commit for all its topics"
 		node := l.lookUpCoordinator(l.barrierGroup, 0)
 		l.incarnation = l.env.Nodes[node].Incarnation()
+		tenure := l.env.Nodes[node].Tenure(meta.OffsetsTopic)
 		resp, err := l.call(node, l.barrier())
 		l.disconnect()
 		l.barriers++
 		if err == nil && l.provesTopics(resp.(*kmsg.OffsetCommitResponse)) {
-			l.node = node
+			l.node, l.reporter.tenure = node, tenure
 			continue
 		}
 		l.sleep(2 * client.RetryAfter)
@@ -147,11 +150,11 @@ func (l *coordinatorLink) exchange(req kmsg.Request) (resp kmsg.Response, mayBeL
 	return nil, mayBeLate
 }
 
-// checkServerError reports UNKNOWN_SERVER_ERROR, unless faults or the size of a batch may explain it.
+// checkServerError reports UNKNOWN_SERVER_ERROR, unless the size of a batch may explain it.
 func (l *coordinatorLink) checkServerError(req kmsg.Request, resp kmsg.Response, err error) {
-	isExplained := err != nil || l.hasSmallBatches || !l.reporter.isUndisturbed()
+	isExplained := err != nil || l.hasSmallBatches
 	if !isExplained && slices.Contains(kafka.ErrorCodes(resp), kerr.UnknownServerError.Code) {
-		l.reporter.report("%s got UNKNOWN_SERVER_ERROR without a fault", kmsg.NameForKey(req.Key()))
+		l.reporter.report("%s got UNKNOWN_SERVER_ERROR", kmsg.NameForKey(req.Key()))
 	}
 }
 
@@ -189,18 +192,31 @@ func (c *modelClient) expectRefusal(g *modelGroup, description string, req kmsg.
 func (c *modelClient) probeOtherBroker(g *modelGroup) {
 	c.link.connect()
 	node := c.RandomNode()
-	if node == c.link.node || !c.reporter.isUndisturbed() {
-		return
-	}
-	all := []kmsg.Request{
+	req := world.OneOf[kmsg.Request](c.World.Rand,
 		c.link.barrier(),
 		&kmsg.OffsetFetchRequest{Version: 7, Group: g.name},
 		&kmsg.DescribeGroupsRequest{Version: 5, Groups: []string{g.name}},
-		&kmsg.HeartbeatRequest{Version: 4, Group: g.name, MemberID: "unknown"},
+		&kmsg.HeartbeatRequest{Version: 4, Group: g.name, MemberID: "unknown"})
+	leader, epoch := c.link.committedLeader()
+	if epoch < 0 || kafka.NodeIndex(leader, 0) == node {
+		return
 	}
-	req := all[c.World.Rand.IntN(len(all))]
-	resp, err := c.link.call(node, req)
-	if err == nil && !slices.Contains(kafka.ErrorCodes(resp), kerr.NotCoordinator.Code) {
-		g.fail("node %d is not the coordinator, but has handled %s", node+1, kmsg.NameForKey(req.Key()))
+	s := c.NewSession(c.link.script, c.Nodes[node])
+	defer s.Conn.Close()
+	s.Try(func() {
+		isRefused := slices.Contains(kafka.ErrorCodes(s.Call(req)), kerr.NotCoordinator.Code)
+		if _, epochNow := c.link.committedLeader(); !isRefused && epochNow == epoch {
+			g.fail("node %d is not the coordinator, but has handled %s", node+1, kmsg.NameForKey(req.Key()))
+		}
+	})
+}
+
+// committedLeader returns the leader of the partition with the groups, and its epoch; -1 if no running node has them.
+func (l *coordinatorLink) committedLeader() (id, epoch int32) {
+	im := l.env.CommittedImage()
+	if im == nil || !im.HasTopic(meta.OffsetsTopic) {
+		return meta.NoLeader, -1
 	}
+	p := im.Topic(meta.OffsetsTopic).Partition(0)
+	return p.Leader, p.LeaderEpoch
 }

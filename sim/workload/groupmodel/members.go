@@ -198,9 +198,9 @@ func (c *modelClient) callAs(s *client.Script, g *modelGroup, m *modelMember, re
 	resp, err := s.Call(m.client, c.link.node, req)
 	switch {
 	case g.isAbandoned:
-	case err != nil:
-		g.failUnlessDisturbed("%s of %s: %v", kmsg.NameForKey(req.Key()), m.client.Name, err)
-	case !slices.ContainsFunc(kafka.ErrorCodes(resp), isUnavailable):
+	case err != nil && c.HasStableLeaders():
+		g.failUnlessReloaded("%s of %s: %v", kmsg.NameForKey(req.Key()), m.client.Name, err)
+	case err == nil && !slices.ContainsFunc(kafka.ErrorCodes(resp), isUnavailable):
 		return resp
 	}
 	c.link.checkServerError(req, resp, err)
@@ -213,7 +213,7 @@ func (c *modelClient) callAs(s *client.Script, g *modelGroup, m *modelMember, re
 func (g *modelGroup) failMember(m *modelMember, req kmsg.Request, code int16) {
 	report := g.fail
 	if m.isClassic && req.Key() != kmsg.Heartbeat.Int16() {
-		report = g.failUnlessDisturbed
+		report = g.failUnlessReloaded
 	}
 	report("%s v%d of %s got %s", kmsg.NameForKey(req.Key()), req.GetVersion(), m.client.Name, kafka.CodeName(code))
 }
@@ -366,7 +366,7 @@ func (c *modelClient) restartMember(g *modelGroup, old *modelMember) {
 		g.members[slices.Index(g.members, old)], g.removed = m, old
 	})
 	if !migrates && !g.hasPatterns() && (m.epoch != old.epoch || !kafka.IsPermutation(old.assigned, m.assigned)) {
-		g.failUnlessDisturbed("the static member %s had %v in epoch %d, and has %v in %d after its restart",
+		g.failUnlessReloaded("the static member %s had %v in epoch %d, and has %v in %d after its restart",
 			m.client.Name, old.assigned, old.epoch, m.assigned, m.epoch)
 	}
 }

@@ -10,7 +10,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
-	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -159,7 +158,7 @@ func (c *modelClient) setUp() {
 
 // changeTopic creates, enlarges or deletes a topic, or replaces it by another of the same name. All groups follow.
 func (c *modelClient) changeTopic() {
-	if c.metadata.isFrozen || c.Exempts(exemption.AnyLostQuorum, c.Conditions.LosesQuorum) {
+	if c.metadata.isFrozen || c.LosesMetadata() {
 		return
 	}
 	name := world.OneOf(c.World.Rand, modelTopicNames[1:]...)

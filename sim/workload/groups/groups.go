@@ -25,7 +25,6 @@ type group struct {
 	allPartitions      []kafka.Partition
 	partitionsPerTopic int32
 	undisturbed        bool // only its own members can cause a rebalance
-	coordinatorReloads bool // the coordinator loads the group again after the restart at the end of the run
 	members            []*member
 	instances          map[string]*staticInstance
 	lastMemberID       int
@@ -56,7 +55,7 @@ type groupWorkload struct {
 func Phases(e *client.Env, log *logs.Workload, txns *txn.Workload, knownEnd func(kafka.Partition) int64) client.Phases {
 	gw := &groupWorkload{env: e, log: log, txns: txns, knownEnd: knownEnd}
 	log.Checks.Final = gw.checkProcessed
-	return client.Phases{Start: gw.start, BeforeRestart: gw.beforeRestart, Finish: gw.finish}
+	return client.Phases{Start: gw.start, Finish: gw.finish}
 }
 
 func (gw *groupWorkload) start() {
@@ -64,13 +63,6 @@ func (gw *groupWorkload) start() {
 	for i := range gw.env.Params.Groups.OffsetClients {
 		gw.offsetClients = append(gw.offsetClients, gw.newOffsetClient("alone-"+strconv.Itoa(i)))
 	}
-}
-
-func (gw *groupWorkload) beforeRestart() error {
-	for _, g := range gw.groups {
-		g.coordinatorReloads = gw.env.Conditions.Restarts
-	}
-	return nil
 }
 
 func (gw *groupWorkload) finish() error {

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/checker"
+	"odradek/node/meta"
 	"odradek/node/record"
 	"odradek/node/wire"
 	"odradek/sim/workload"
@@ -18,6 +19,7 @@ import (
 	"odradek/sim/workload/logs"
 	"odradek/sim/workload/offsets"
 	"odradek/sim/workload/txn"
+	"odradek/sim/world"
 )
 
 // member is a consumer in a group. It does one thing at a time, apart from the faults in
@@ -43,6 +45,7 @@ type member struct {
 	assignmentID     checker.ID
 	heartbeatSent    time.Duration   // when the last heartbeat was sent
 	lastAccepted     time.Duration   // when the last request was sent that the coordinator accepted
+	acceptedIn       world.Tenure    // of the last join, or heartbeat of the consumer protocol
 	syncedGeneration int32           // the highest one in a SyncGroup
 	nextOwned        int             // index in owned of the partition to process next
 	previous         *pastMembership // an earlier membership, from which it may commit too late
@@ -255,22 +258,36 @@ func (m *member) handleError(code int16, err error) {
 	m.script.Sleep(client.RetryAfter)
 }
 
-// handleUnknownMember makes the member join as a new one. In an undisturbed group this is an
-// error of the broker if the coordinator has accepted a request within the session timeout.
-// There are three exceptions: a static member may inherit the remaining session of its
-// predecessor; a group that is converted to another protocol removes members; and a coordinator
-// that has just loaded the group accepts heartbeats without checking them.
+// handleUnknownMember makes the member join as a new one. This is an error of the broker if the coordinator has
+// accepted a request within the session timeout. There are two exceptions: a static member may inherit the remaining
+// session of its predecessor, and a group that is converted to another protocol removes members.
 func (m *member) handleUnknownMember(reason error) {
-	isChecked := !m.group.coordinatorReloads && m.instance == "" && !m.group.params.HasBothProtocols()
+	isChecked := m.instance == "" && !m.group.params.HasBothProtocols()
 	session := m.group.params.SessionTimeout
 	if m.params.ConsumerProtocol {
 		session = m.Env.Params.Groups.Groups[0].SessionTimeout // a setting of the brokers
 	}
 	since := m.World.Now() - m.lastAccepted
-	if isChecked && m.lastAccepted > 0 && since < min(session, workload.RebalanceTimeout)*3/4 && m.Undisturbed() {
+	if isChecked && m.lastAccepted > 0 && since < min(session, workload.RebalanceTimeout)*3/4 && m.keepsSession() {
 		m.ReportError("%s got %v, but its session was valid %v before", m.Client.Name, reason, since)
 	}
 	m.rejoinAsNew(reason.Error())
+}
+
+// tenure returns the present tenure of the member's coordinator.
+func (m *member) tenure() world.Tenure {
+	if m.Node < 0 {
+		return world.Tenure{Node: -1}
+	}
+	return m.Nodes[m.Node].Tenure(meta.OffsetsTopic)
+}
+
+// keepsSession reports whether the coordinator must know the session that it, or its predecessor, has accepted last.
+func (m *member) keepsSession() bool {
+	if m.params.ConsumerProtocol { // its members are always stored
+		return m.acceptedIn == m.tenure() || !m.MayBeDeposed()
+	}
+	return !m.MayHaveReloaded(m.acceptedIn, m.tenure())
 }
 
 // abandonAssignment records that the pending assignment failed.

@@ -66,7 +66,7 @@ func (m *member) join() {
 	p := kmsg.NewJoinGroupRequestProtocol()
 	p.Name, p.Metadata = m.assignor(), m.subscription()
 	req.Protocols = append(req.Protocols, p)
-	began := m.World.Now()
+	began, tenure := m.World.Now(), m.tenure()
 	resp, err := m.script.Call(m.Client, m.Node, req)
 	if err != nil {
 		m.noteUnansweredJoin()
@@ -79,7 +79,7 @@ func (m *member) join() {
 	}
 	switch got.ErrorCode {
 	case 0:
-		m.Membership.MemberID, m.lastAccepted = got.MemberID, began
+		m.Membership.MemberID, m.lastAccepted, m.acceptedIn = got.MemberID, began, tenure
 		m.handleJoin(got)
 	case kerr.MemberIDRequired.Code:
 		m.Membership.MemberID = got.MemberID

@@ -16,7 +16,7 @@ import (
 func (m *member) consumerHeartbeat() {
 	m.startAssignment()
 	m.heartbeatSent = m.World.Now()
-	req, began := m.heartbeatRequest(), m.World.Now()
+	req, began, tenure := m.heartbeatRequest(), m.World.Now(), m.tenure()
 	resp, err := m.script.Call(m.Client, m.Node, req)
 	got, _ := resp.(*kmsg.ConsumerGroupHeartbeatResponse)
 	code := int16(0)
@@ -35,7 +35,7 @@ func (m *member) consumerHeartbeat() {
 		m.keepPartitions()
 		return
 	}
-	m.lastAccepted = began
+	m.lastAccepted, m.acceptedIn = began, tenure
 	m.handleAssignment(got)
 }
 

@@ -44,6 +44,7 @@ type partitionQueue struct {
 	created      int // batches created so far
 	inFlight     int
 	node         int           // index of the node to which the batches in flight were sent
+	wasKnown     bool          // that node knew the topic then; it is kept up to date until the first acknowledgement
 	retrying     bool          // no batch is sent until all in flight are answered; then the first one is sent again
 	acked        bool          // the broker has acknowledged a batch of this session
 	ackedAt      time.Duration // when the last acknowledged batch was created
@@ -136,7 +137,7 @@ func (p *producer) mustWait(f *partitionQueue, node int) bool {
 		return false
 	case f.retrying:
 		return true
-	case p.Exempts(exemption.WrappedSequence, p.params.Idempotent && !f.acked && f.nextSequence == 0):
+	case p.Exempts(exemption.WrappedSequence, p.wrapsUnacknowledged(f) && (f.node != node || !f.wasKnown)):
 		return true
 	case f.node == node:
 		return false
@@ -145,11 +146,25 @@ func (p *producer) mustWait(f *partitionQueue, node int) bool {
 	return !p.params.Idempotent || !isNew || p.Exempts(exemption.OrderAfterExpiry, f.ackedAt > 0 && p.mayHaveExpired(f))
 }
 
+// wrapsUnacknowledged reports whether the next batch may have sequence number 0, although it is not the first one of
+// its session, and no earlier one was acknowledged.
+func (p *producer) wrapsUnacknowledged(f *partitionQueue) bool {
+	next := f.nextSequence
+	if f.inFlight < len(f.batches) {
+		next = f.batches[f.inFlight].sequence
+	}
+	return p.params.Idempotent && !f.acked && next == 0
+}
+
 // nextBatch returns the batch of a partition to send now: the oldest one that is not in flight,
 // or a new one. It returns nil if the partition has to wait.
 func (p *producer) nextBatch(f *partitionQueue, node int) *batch {
 	if p.mustWait(f, node) {
 		return nil
+	}
+	if !f.acked {
+		im := p.Nodes[node].Image()
+		f.wasKnown = im != nil && im.TopicByID(f.TopicID) != nil && (f.wasKnown || f.inFlight == 0)
 	}
 	f.retrying, f.node = false, node
 	if len(f.batches) == 0 {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/faults"
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -98,11 +100,17 @@ func (f *replicaFetcher) checkWait(req *kmsg.FetchRequest, resp *kmsg.FetchRespo
 			}
 		}
 	}
-	mustWait := req.MinBytes > 0 && len(f.parts) > 0 && resp.ThrottleMillis == 0 && f.Undisturbed() && !f.Stopped
-	if mustWait && waited.Milliseconds() < int64(req.MaxWaitMillis) {
+	mustWait := req.MinBytes > 0 && len(f.parts) > 0 && resp.ThrottleMillis == 0
+	if mustWait && waited.Milliseconds() < int64(req.MaxWaitMillis) && !f.hasFastClock() {
 		f.ReportError("node %d returns no records after %v, but the fetch may wait for %d ms",
 			f.node+1, waited, req.MaxWaitMillis)
 	}
+}
+
+// hasFastClock reports whether the timers of the session's node may fire early.
+func (f *replicaFetcher) hasFastClock() bool {
+	isFast := func(x faults.Fault) bool { return x.Kind == faults.Drift && x.On == f.node && x.Delay > 0 }
+	return f.Exempts(exemption.FastClock, slices.ContainsFunc(f.Plan, isFast))
 }
 
 // changePartition adds a partition to the session, removes it, moves its offset, or leaves it as it is.
@@ -220,8 +228,10 @@ func (f *replicaFetcher) checkPartition(p *sessionPartition, room int, isFirst b
 		return fmt.Sprintf("succeeds, but the log begins at %d", x.LogStartOffset)
 	}
 	at, start, lastStable, end := p.Partition, x.LogStartOffset, x.LastStableOffset, x.HighWatermark
+	wasDamaged := f.Nodes[f.node].WasDamaged()
 	f.checks = append(f.checks, func() { // a follower knows no transactions in its damaged ranges, and serves none
-		if limit := f.knownLogs[at].maxLastStable(start, end); lastStable > limit && !f.MayLoseFiles() {
+		limit := f.knownLogs[at].maxLastStable(start, end)
+		if lastStable > limit && !f.Exempts(exemption.IncompleteState, wasDamaged) {
 			f.ReportError("%v had the last stable offset %d, but a transaction was open at %d",
 				at.ForChecker(), lastStable, limit)
 		}

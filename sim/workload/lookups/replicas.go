@@ -10,6 +10,7 @@ import (
 
 	"odradek/checker"
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/kafka"
 )
 
@@ -88,7 +89,8 @@ func (x *lookups) checkProducers(node int, t kafka.Partition, start, end int64) 
 	}
 	all, isSeen := resp.Topics[0].Partitions[0].ActiveProducers, map[int64]bool{record.NoProducerID: true}
 	for _, b := range slices.Backward(x.knownLogs[t].before(end)) {
-		if isSeen[b.ProducerID()] || (b.BaseOffset() < start && x.MayLoseFiles()) {
+		if isSeen[b.ProducerID()] ||
+			x.Exempts(exemption.IncompleteState, b.BaseOffset() < start && x.Nodes[node].HasLostFiles()) {
 			continue
 		}
 		isSeen[b.ProducerID()] = true

@@ -100,12 +100,17 @@ func (m *management) changeConfigs(s *client.Session) {
 			c.code = cmp.Or(c.code, kerr.UnknownTopicOrPartition.Code)
 		case c.kind == brokerConfigs && c.name != strconv.Itoa(s.Conn.Node.Index()+1):
 			c.code = kerr.InvalidRequest.Code
-		case c.kind == brokerConfigs && !m.Undisturbed(): // it may not be registered
+		case c.kind == brokerConfigs && m.mayUnregisterBrokers():
 			c.tolerated = []int16{kerr.InvalidRequest.Code}
 		}
 	}
 	changes := kafka.MapEach(all, func(c *configChange) *objectChange { return c.objectChange })
 	m.apply(s, m.configRequest(all, replacesAll), changes)
+}
+
+// mayUnregisterBrokers reports whether a workload of the run ends registrations. Such a broker has no configs.
+func (m *management) mayUnregisterBrokers() bool {
+	return (m.Params.Management.Nodes && !m.HasStableLeaders()) || m.Params.Scaling.Broker > 0
 }
 
 func (m *management) brokerObject(index int) *managed {

@@ -35,7 +35,7 @@ func (m *management) checkMonitoring() error {
 func (m *management) compareMetrics() string {
 	var all metrics.Samples
 	for _, n := range m.World.Nodes() {
-		if err := n.Readiness(); err != nil && m.KeepsStorage() {
+		if err := n.Readiness(); err != nil && !m.hasLostPartition() {
 			return fmt.Sprintf("node %d is not ready: %v", n.Index(), err)
 		}
 		all = append(all, n.Metrics()...)
@@ -48,11 +48,11 @@ func (m *management) compareMetrics() string {
 	for _, x := range all {
 		total[x.Family] += int(x.Value)
 	}
-	var leaders, replicas, inSync int
+	var leaders, replicas int
 	for t := range im.Topics() {
 		for _, p := range t.Partitions {
 			leaders += int(metrics.One(p.Leader != meta.NoLeader))
-			replicas, inSync = replicas+len(p.Replicas), inSync+len(p.ISR)
+			replicas += len(p.Replicas)
 		}
 	}
 	for _, want := range []struct {
@@ -64,11 +64,24 @@ func (m *management) compareMetrics() string {
 		{metrics.OfflinePartitions, im.PartitionCount() - leaders},
 		{metrics.Leaders, leaders}, {metrics.Replicas, replicas},
 	} {
-		if total[want.family] != want.sum && (inSync == replicas || m.KeepsStorage()) {
+		if total[want.family] != want.sum {
 			return fmt.Sprintf("the sum of %s is %d instead of %d", want.family.Name, total[want.family], want.sum)
 		}
 	}
 	return compareLags(all)
+}
+
+func (m *management) hasLostPartition() bool {
+	im := m.World.NewestImage()
+	if im == nil {
+		return false
+	}
+	for t := range im.Topics() {
+		if slices.ContainsFunc(t.Partitions, func(p meta.Partition) bool { return m.IsLost(&p) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // compareLags returns the first lag that is not the distance of a group's offset from the high watermark, or "".

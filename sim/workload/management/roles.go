@@ -98,7 +98,7 @@ func (m *management) requestForLeader(t *meta.Topic, partition int32) kmsg.Reque
 			},
 		}}},
 	}
-	if !slices.Contains(m.TopicNames, t.Name) && m.KeepsStorage() {
+	if !slices.Contains(m.TopicNames, t.Name) && !m.MayLoseOwnTopics() {
 		produce := m.RecordFor(t.ID, partition)
 		produce.Acks = world.OneOf[int16](m.World.Rand, 1, -1)
 		all = append(all, produce, produce)

@@ -12,6 +12,7 @@ import (
 
 	"odradek/node/meta"
 	"odradek/node/record"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -40,7 +41,7 @@ var placementErrors = []int16{kerr.InvalidReplicationFactor.Code, kerr.InvalidRe
 // storage.
 func (m *management) drawFactor() int {
 	least := 1
-	if !m.KeepsStorage() {
+	if m.Exempts(exemption.LossBudget, !m.Conditions.KeepsStorage()) {
 		least = int(m.Conditions.Cluster.Replicas)
 	}
 	return least + m.World.Rand.IntN(len(m.Nodes)-least+1)
@@ -192,7 +193,7 @@ func describeManagedTopic(s *client.Session, o *managed) properties {
 	}
 	got := topicConfigs.describe(s, o)
 	maps.Copy(got, partitionProperties(t.Partitions, o.want))
-	if s.KeepsStorage() && t.Partitions[0].Leader == int32(s.Conn.Node.Index()+1) {
+	if t.Partitions[0].Leader == int32(s.Conn.Node.Index()+1) && !s.MayLoseOwnTopics() {
 		probeMessageLimit(s, o)
 	}
 	return got
@@ -304,21 +305,35 @@ func (m *management) cancelReassignment(s *client.Session, o *managed, original 
 	m.apply(s, kafka.ReassignmentOf(kafka.Partition{Topic: o.name}, nil), []*objectChange{c})
 }
 
-// electPreferred has the first replica of partition 0 elected. Without faults nothing can undo that.
+// electPreferred has the first replica of partition 0 elected. It must lead, unless another change has followed.
 func (m *management) electPreferred(s *client.Session, o *managed) {
 	req := &kmsg.ElectLeadersRequest{TimeoutMillis: kafka.ProbeTimeout}
 	req.Version = m.RandomVersion(req, 0)
-	if m.Undisturbed() || m.OneIn(2) {
-		req.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: o.name, Partitions: []int32{0, kafka.MissingID}}}
+	if m.OneIn(4) {
+		s.Call(req) // for all partitions
+		return
 	}
+	req.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: o.name, Partitions: []int32{0, kafka.MissingID}}}
+	before := m.firstPartition(s, o)
 	resp := s.Call(req)
-	if m.Undisturbed() && !m.Stopped {
-		results := resp.(*kmsg.ElectLeadersResponse).Topics[0].Partitions
-		p := m.World.NewestImage().Partition(meta.PartitionKey{Topic: m.World.NewestImage().Topic(o.name).ID})
-		isElected := results[0].ErrorCode == 0 || results[0].ErrorCode == kerr.ElectionNotNeeded.Code
-		if (isElected && p.Leader != p.Replicas[0]) || results[1].ErrorCode != kerr.UnknownTopicOrPartition.Code {
-			m.ReportError("admin-change: %s-0 has leader %d of %v after %s",
-				o.name, p.Leader, p.Replicas, kafka.AsJSON(resp))
-		}
+	results, after := resp.(*kmsg.ElectLeadersResponse).Topics[0].Partitions, m.firstPartition(s, o)
+	if slices.Contains(kafka.UndecidedCodes, results[0].ErrorCode) {
+		return
 	}
+	changes := after.PartitionEpoch - before.PartitionEpoch
+	mustLead := (results[0].ErrorCode == 0 && changes <= 1) ||
+		(results[0].ErrorCode == kerr.ElectionNotNeeded.Code && changes == 0)
+	if (mustLead && after.Leader != after.Replicas[0]) || results[1].ErrorCode != kerr.UnknownTopicOrPartition.Code {
+		m.ReportError("admin-change: %s-0 has leader %d of %v after %s",
+			o.name, after.Leader, after.Replicas, kafka.AsJSON(resp))
+	}
+}
+
+// firstPartition returns the committed state of partition 0 of a topic. The session fails if no running node has it.
+func (m *management) firstPartition(s *client.Session, o *managed) meta.Partition {
+	im := m.CommittedImage()
+	if im == nil || !im.HasTopic(o.name) {
+		s.Fail()
+	}
+	return *im.Topic(o.name).Partition(0)
 }

@@ -107,7 +107,7 @@ func (m *dirMoves) finish() error {
 	m.Eventually(timeout, m.findMove)
 	t := m.Partitions[0]
 	p := m.NewestPartition(t)
-	if p == nil || p.Leader < 0 || !m.KeepsAllFiles() {
+	if p == nil || p.Leader < 0 {
 		return nil
 	}
 	broker, disk := p.Leader, m.Nodes[kafka.NodeIndex(p.Leader, 0)].Disk()
@@ -140,7 +140,7 @@ func (m *dirMoves) findMove() string {
 				return path.Dir(work) == d.Dir && logdir.IsMoveDir(path.Base(work))
 			}
 			hasFiles := d.ErrorCode == 0 && slices.ContainsFunc(n.Disk().Paths(), isLeftOver) &&
-				!m.Exempts(exemption.Disturbed, len(m.Plan) > 0)
+				!m.Exempts(exemption.RestoreWhileRunning, m.RunsOnRestoredFiles(n))
 			if hasFiles || slices.ContainsFunc(d.Topics, hasFutureReplica) {
 				return fmt.Sprintf("dir-move: a move on node %d does not end: %s", node, kafka.AsJSON(d))
 			}

@@ -35,7 +35,7 @@ func (x *scaling) remove() {
 	x.node.WasRemoved = true
 	x.unregister()
 	x.node.Wipe()
-	if x.hasLateRequests && !x.KeepsStorage() { // the guarantees for lost storage rest on registrations
+	if x.hasLateRequests && !x.Conditions.KeepsStorage() { // the guarantees for lost storage rest on registrations
 		x.awaitLateRequests()
 	}
 }

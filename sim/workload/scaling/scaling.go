@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/meta"
-	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -114,7 +113,7 @@ func (x *scaling) takeOut() {
 	isDrained := false
 	x.await("the moves", func(im *meta.Image) bool {
 		isDrained = len(x.partitionsOn(im)) == 0
-		if isDrained || (x.Stopped && !x.KeepsAllFiles()) { // a partition may have lost all its replicas
+		if isDrained || (x.Stopped && x.hasOnlyLostPartitions(im)) {
 			return true
 		}
 		x.move(im, x.targetWithout)
@@ -157,8 +156,7 @@ func (x *scaling) setCordon(isOn bool) {
 		}
 		b := im.Broker(x.id)
 		hasEffect := b != nil && (len(b.CordonedLogDirs) > 0) == isOn
-		// A recovery may lose the latest changes.
-		if hasEffect && isOn && !x.Exempts(exemption.AnyLostQuorum, x.Conditions.LosesQuorum) {
+		if hasEffect && isOn && !x.LosesMetadata() {
 			x.allowed = x.partitionsOn(im)
 		}
 		return hasEffect
@@ -196,6 +194,17 @@ func (x *scaling) partitionsOn(im *meta.Image) map[meta.PartitionKey]bool {
 		}
 	}
 	return all
+}
+
+// hasOnlyLostPartitions reports whether no partition on the broker has a replica left from which it could be copied.
+func (x *scaling) hasOnlyLostPartitions(im *meta.Image) bool {
+	for t := range im.Topics() {
+		isMovable := func(p meta.Partition) bool { return slices.Contains(p.Replicas, x.id) && !x.IsLost(&p) }
+		if slices.ContainsFunc(t.Partitions, isMovable) {
+			return false
+		}
+	}
+	return true
 }
 
 // move reassigns the partitions for whose replicas plan returns others. The next plan shows the result.

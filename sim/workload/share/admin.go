@@ -80,7 +80,7 @@ func (a *shareAdmin) noteVersion() {
 
 // expect reports an error unless a condition holds, or a broker with old leaders or configs may have responded.
 func (a *shareAdmin) expect(holds bool, format string, args ...any) {
-	if !holds && a.World.MetadataVersion() == a.version && (a.Undisturbed() || a.World.IsHealed()) {
+	if !holds && a.World.MetadataVersion() == a.version {
 		a.ReportError("share-admin: group %s: %s", a.group, fmt.Sprintf(format, args...))
 	}
 }

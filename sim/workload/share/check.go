@@ -161,7 +161,7 @@ func (c *shareClient) readDeadLetters(t kafka.Partition, kept []record.Record) (
 	for _, letter := range c.readLog(target, false) {
 		own, added := splitDeadLetter(letter)
 		offset, err := strconv.ParseInt(added["offset"], 10, 64)
-		isOnTime := !c.HasExactClocks() || (world.WallStart <= letter.Timestamp && letter.Timestamp <= c.WallClock())
+		isOnTime := c.IsStoredTime(letter.Timestamp, world.WallStart, c.WallClock())
 		if err != nil || added["topic"] != t.Topic || added["group"] != c.Group.Name || !isOnTime {
 			c.ReportError("dead-letter: one has the headers %s and the timestamp %d", letter.Headers, letter.Timestamp)
 			break

@@ -11,6 +11,7 @@ import (
 	"odradek/checker/shareclient"
 	"odradek/node/record"
 	"odradek/node/wire"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -71,7 +72,9 @@ func (x *shareWorkload) setup() error {
 
 // keepsDefaultTopics reports whether a topic with one replica and the default retention keeps its records.
 func (x *shareWorkload) keepsDefaultTopics() bool {
-	return x.KeepsAllFiles() && x.HasExactClocks() && !x.Params.IsLong()
+	mayLoseReplica := x.Conditions.LosesStorage || x.Conditions.FlipsRecords
+	return !x.Params.IsLong() && !x.Exempts(exemption.NoCopyLeft, mayLoseReplica) && !x.LosesMetadata() &&
+		x.HasRightMajority()
 }
 
 func (x *shareWorkload) createDeadLetterTopic() bool {
