@@ -110,8 +110,9 @@ func (a *Workload) findDirectory(isLeftOver func(n *world.Node, name string) boo
 	for _, n := range a.World.Nodes() {
 		for _, file := range n.Disk().Paths() {
 			name := path.Base(path.Dir(file))
-			isOfNode := name != logdir.MetadataLog && !strings.Contains(file, ".bak/") // a fault renames to that
-			if path.Ext(file) == ".log" && isOfNode && isLeftOver(n, name) {
+			isReplica := name != logdir.MetadataLog && !logdir.IsKeptLog(name) &&
+				!strings.Contains(file, ".bak/") // a fault has renamed it
+			if path.Ext(file) == ".log" && isReplica && isLeftOver(n, name) {
 				return fmt.Sprintf("not-removed: node %d has %s, but no such replica", n.Index(), file)
 			}
 		}

@@ -136,8 +136,7 @@ func (m *dirMoves) findMove() string {
 		}
 		for _, d := range resp.Dirs {
 			isLeftOver := func(file string) bool {
-				work := path.Dir(path.Dir(file))
-				return path.Dir(work) == d.Dir && logdir.IsMoveDir(path.Base(work))
+				return path.Dir("/"+file) == d.Dir && logdir.IsMoveDir(path.Base(file))
 			}
 			hasFiles := d.ErrorCode == 0 && slices.ContainsFunc(n.Disk().Paths(), isLeftOver) &&
 				!m.Exempts(exemption.RestoreWhileRunning, m.RunsOnRestoredFiles(n))
