@@ -158,7 +158,7 @@ func (p *heldKeyProbe) awaitRetry() error {
 			return err
 		}
 		if waited := p.World.Now() - released; len(offsets) > 0 {
-			p.expect(waited >= heldBackoff || !p.HasExactClocks(), "its record is retried after only %v", waited)
+			p.expect(waited >= heldBackoff || !p.OutvotesWrongClocks(), "its record is retried after only %v", waited)
 			return p.close()
 		}
 	}
