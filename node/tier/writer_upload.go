@@ -75,8 +75,10 @@ func (s *segmentBuilder) build(t *env.Task, source Source) error {
 	const indexBytes = 4096 // usually enough
 	o, knobs := &s.object, t.Out().Knobs
 	blockSize, size := cmp.Or(knobs.RemoteBlockBytes, BlockBytes), cmp.Or(knobs.RemoteSegmentBytes, SegmentBytes)
-	s.data = make([]byte, 0, min(source.Remaining(o.End), int64(size))+indexBytes)
 	for source.Remaining(o.End) > 0 {
+		if len(s.index.blocks) == 1 { // not earlier: Remaining may be far too high for a few new records
+			s.data = slices.Grow(s.data, int(min(source.Remaining(o.End), int64(size-len(s.data))))+indexBytes)
+		}
 		v, err := source.Read(t, s.data, o.End, blockSize)
 		if err != nil {
 			s.finish(nil)
