@@ -31,8 +31,8 @@ func newChunk(from int64, batches []replicas.Batch) (c chunk) {
 			c.batches = append(c.batches, share.Batch{Range: record.Range{From: from, To: b.BaseOffset()}})
 			from = b.BaseOffset()
 		}
-		x := share.Batch{Range: record.Range{From: from, To: b.NextOffset()}}
-		if b.Count() > 0 && !b.IsAborted {
+		x := share.Batch{Range: record.Range{From: from, To: b.NextOffset()}, IsMarker: b.IsControl()}
+		if b.Count() > 0 && !b.IsAborted && !x.IsMarker {
 			x.Data = b.Batch
 		}
 		c.batches, from = append(c.batches, x), x.To

@@ -144,10 +144,6 @@ func (w *letterBuilder) nextSource() *share.Batch {
 // addAll covers the pending records of a batch, as far as their letters fit.
 func (w *letterBuilder) addAll(source *share.Batch) error {
 	isPending := func(end int64) bool { return !w.isFull && len(w.pending) > 0 && w.pending[0].Offset < end }
-	if source.Data != nil && source.Data.IsControl() {
-		w.pending = w.pending[1:]
-		return nil
-	}
 	if source.Data != nil {
 		w.codec = source.Data.Codec()
 		for r, err := range record.Read(source.Data, record.Budget{Compressor: w.compressor, Memory: maxPlainLetter}) {

@@ -88,7 +88,7 @@ func (l *leader) readKeys(t *env.Task, c *chunk) error {
 	left := int64(maxKeys)
 	for i := range c.batches {
 		b := &c.batches[i]
-		if b.Data == nil || b.Data.IsControl() {
+		if b.Data == nil {
 			continue
 		}
 		b.To = min(b.To, b.From+left)

@@ -146,7 +146,11 @@ func (a *acquisition) skipNew() {
 	if len(p.ahead) > 0 {
 		end = min(end, p.ahead[0].First)
 	}
-	p.skip(Range{First: p.next, Last: end - 1, State: Archived})
+	if r := (Range{First: p.next, Last: end - 1, State: Archived}); a.batch.IsMarker {
+		p.writes.add(r)
+	} else {
+		p.skip(r)
+	}
 	p.advance(end)
 }
 

@@ -30,6 +30,8 @@ type Batch struct {
 	record.Range
 	Data record.Batch // nil: the offsets have no records, or aborted ones
 	Keys []Key        // one for each offset; nil: there is no order
+
+	IsMarker bool // it ends a transaction, and so has no records on any replica
 }
 
 func (b *Batch) keyAt(offset int64) Key {

@@ -13,8 +13,8 @@
 // Only the start offset, the states and the delivery counts are stored, as in Kafka. A new leader finds the keys in
 // the log again, and starts each backoff anew. Within a leader epoch each Partition continues the Backoffs of the last.
 //
-// A record is "skipped" if there is nothing to deliver: it was aborted, or removed by retention or compaction. A
-// "holder" is the share session that has acquired a record.
+// A record is "skipped" if there is nothing to deliver: it is a marker, or was aborted, or removed by retention or
+// compaction. A "holder" is the share session that has acquired a record.
 //
 // Start reading in partition.go, then acquire.go, acknowledge.go and write.go.
 package share

@@ -245,7 +245,8 @@ func (a *shareAdmin) alter() error {
 	}
 	for _, t := range resp.(*kmsg.ShareFetchResponse).Topics {
 		if all := t.Partitions[0].AcquiredRecords; len(all) > 0 {
-			isAtStart := all[0].FirstOffset == start || (a.Removes && all[0].FirstOffset > start)
+			maySkip := a.Removes || a.Params.HasTransactions()
+			isAtStart := all[0].FirstOffset == start || (maySkip && all[0].FirstOffset > start)
 			a.expect(isAtStart && all[0].DeliveryCount == 1,
 				"it gets %s after a change to %d", kafka.AsJSON(all), start)
 			return a.rejectWithoutTopic(all[0].FirstOffset)

@@ -40,6 +40,9 @@ func acquiredIn(x *shareclient.Result, first, last int64) (count int64) {
 // checkBatch checks that a batch in a response has not much more than the acquired records, and that these are the
 // same as in earlier responses.
 func (l *shareLeader) checkBatch(x *shareclient.Result, b record.Batch, records []record.Record) {
+	if b.IsControl() {
+		l.ReportError("share-fetch: partition %d delivers the marker at offset %d", x.Partition, b.BaseOffset())
+	}
 	needed := record.NewBuilder(nil)
 	origin := recordOrigin{b.ProducerID(), b.ProducerEpoch(), b.BaseSequence(), b.IsTransactional()}
 	for _, r := range records {
