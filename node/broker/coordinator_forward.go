@@ -63,31 +63,34 @@ const maxDescriptionBytes = 8 << 20
 // beyond maxDescriptionBytes get COORDINATOR_LOAD_IN_PROGRESS, so that the client asks for them again.
 func (cs *coordinators) sendToEach(k *call, topic string, split *wire.CoordinatorSplit, done func(kmsg.Response)) {
 	req, size := k.req.Body, slicePartsOf(cs.machine)
-	parts, responses := split.Parts(req), []kmsg.Response{}
+	parts, whole := split.Parts(req), req.ResponseKind()
 	hasLimit := len(parts) > 1 && isDescription(k.req.Key)
 	inSlices(k.conns.quotas, k.req.Key, parts, size, func(slice []wire.CoordinatorPart, next func()) {
-		first, left := len(responses), len(slice)
-		responses = append(responses, make([]kmsg.Response, left)...)
+		responses := make([]kmsg.Response, len(slice))
+		oneDone := afterCalls(len(slice), func() {
+			for _, resp := range responses {
+				split.Merge(whole, resp)
+			}
+			next()
+		})
 		for i, part := range slice {
+			partReq := part.Request()
 			add := func(resp kmsg.Response) {
 				if k.describedBytes >= maxDescriptionBytes {
-					resp = wire.ErrorResponse(part.Req, kerr.CoordinatorLoadInProgress.Code)
+					resp = wire.ErrorResponse(partReq, kerr.CoordinatorLoadInProgress.Code)
 				} else if hasLimit {
 					k.describedBytes += wire.EstimateSize(resp)
 				}
-				responses[first+i] = resp
-				left--
-				if left == 0 {
-					next()
-				}
+				responses[i] = resp
+				oneDone()
 			}
 			if k.describedBytes >= maxDescriptionBytes {
 				add(nil)
 			} else {
-				cs.send(k, topic, part.Key, part.Req, add)
+				cs.send(k, topic, part.Key, partReq, add)
 			}
 		}
-	}, func() { done(split.Merge(req, responses)) })
+	}, func() { done(whole) })
 }
 
 // nextRequestID returns the number for a request to a coordinator.

@@ -82,14 +82,17 @@ func shareStateParts(req kmsg.Request) (parts []CoordinatorPart) {
 			return nil
 		}
 		for i := range partitions.Len() {
-			part := NewRequest(req.Key())
-			part.SetVersion(req.GetVersion())
-			fieldOf(part, "GroupID").SetString(group)
-			only := appendDefault(fieldOf(part, "Topics"))
-			topicIDField(only).Set(id)
-			partitionsField(only).Set(partitions.Slice3(i, i+1, i+1))
 			index := int32(partitions.Index(i).FieldByName("Partition").Int())
-			parts = append(parts, CoordinatorPart{ShareStateKey(group, id.Interface().([16]byte), index), part})
+			key := ShareStateKey(group, id.Interface().([16]byte), index)
+			parts = append(parts, CoordinatorPart{key, func() kmsg.Request {
+				part := NewRequest(req.Key())
+				part.SetVersion(req.GetVersion())
+				fieldOf(part, "GroupID").SetString(group)
+				only := appendDefault(fieldOf(part, "Topics"))
+				topicIDField(only).Set(id)
+				partitionsField(only).Set(partitions.Slice3(i, i+1, i+1))
+				return part
+			}})
 		}
 	}
 	return parts

@@ -12,21 +12,15 @@ type CoordinatorSplit struct {
 
 // CoordinatorPart is the part of a request that is about one coordinator key.
 type CoordinatorPart struct {
-	Key string
-	Req kmsg.Request
+	Key     string
+	Request func() kmsg.Request // builds it. To build thousands at once would make a step long
 }
 
 // Parts returns one request for each key that a request names.
 func (s *CoordinatorSplit) Parts(req kmsg.Request) []CoordinatorPart { return s.parts(req) }
 
-// Merge returns the response to a request, made of the responses to its parts.
-func (s *CoordinatorSplit) Merge(req kmsg.Request, parts []kmsg.Response) kmsg.Response {
-	whole := req.ResponseKind()
-	for _, part := range parts {
-		s.merge(whole, part)
-	}
-	return whole
-}
+// Merge adds the response to the next part to the response to the whole request.
+func (s *CoordinatorSplit) Merge(whole, part kmsg.Response) { s.merge(whole, part) }
 
 // CoordinatorSplit returns how to split a request, or nil if it has one coordinator key or none.
 func (a *API) CoordinatorSplit(req kmsg.Request) *CoordinatorSplit {
@@ -43,10 +37,12 @@ func splitByKey[Q, A, G, R any](list func(*Q) *[]G, key func(G) string, rows fun
 		parts: func(req kmsg.Request) (parts []CoordinatorPart) {
 			whole := any(req).(*Q)
 			for i, item := range *list(whole) {
-				one := *whole
-				items := list(&one)
-				*items = (*items)[i : i+1 : i+1]
-				parts = append(parts, CoordinatorPart{key(item), any(&one).(kmsg.Request)})
+				parts = append(parts, CoordinatorPart{key(item), func() kmsg.Request {
+					one := *whole
+					items := list(&one)
+					*items = (*items)[i : i+1 : i+1]
+					return any(&one).(kmsg.Request)
+				}})
 			}
 			return parts
 		},

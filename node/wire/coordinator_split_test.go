@@ -17,7 +17,7 @@ func TestARequestAboutManyGroupsIsSplitOncePerGroup(t *testing.T) {
 		t.Fatalf("%d parts", len(parts))
 	}
 	for _, p := range parts {
-		if groups := p.Req.(*kmsg.DeleteGroupsRequest).Groups; len(groups) != 1 || groups[0] != p.Key {
+		if groups := p.Request().(*kmsg.DeleteGroupsRequest).Groups; len(groups) != 1 || groups[0] != p.Key {
 			t.Fatalf("the part about %s names %v", p.Key, groups)
 		}
 	}
