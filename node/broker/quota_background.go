@@ -2,7 +2,7 @@ package broker
 
 // The methods of this file are machine.Quotas. They count work whose time no step of a connection measures: the
 // reading of records, and loads from the object store. That time is estimated, so that a pause of the process cannot
-// inflate it. Therefore, unlike measured time, none of it is forgiven.
+// inflate it. Therefore, unlike measured time, it counts in full.
 
 import (
 	"slices"
@@ -28,27 +28,27 @@ func (qs *quotas) Charge(c *env.Cause, d time.Duration) {
 		return
 	}
 	amount := 100 * d.Seconds()
-	if qs.shards > 1 && qs.unsharedDebts.Add(q, amount) {
-		qs.machine.After(usageShareDelay, qs.shareDebts)
+	if qs.shards > 1 && qs.unsharedWork.Add(q, amount) {
+		qs.machine.After(usageShareDelay, qs.shareWork)
 	}
-	qs.reportThrottle(q, qs.usage.AddDebt(qs.machine.Now.Mono, q, amount))
+	qs.reportThrottle(q, qs.usage.AddUncapped(qs.machine.Now.Mono, q, amount))
 }
 
-// Debt returns the throttle time beyond one window. Requests alone never cause that much, so they do not starve the
+// Excess returns the throttle time beyond one window. Requests alone never cause that much, so they do not starve the
 // client's other work.
-func (qs *quotas) Debt(c *env.Cause) (debt time.Duration, hasQuota bool) {
+func (qs *quotas) Excess(c *env.Cause) (excess time.Duration, hasQuota bool) {
 	q := qs.requestQuota(c)
 	return max(0, qs.usage.Throttle(qs.machine.Now.Mono, q)-qs.usage.Window), q.Rate != 0
 }
 
-// sharedDebts is sharedUsage for Charge.
-type sharedDebts struct{ Charges []quota.Charge }
+// sharedWork is sharedUsage for Charge.
+type sharedWork struct{ Charges []quota.Charge }
 
-func (qs *quotas) shareDebts() { qs.sendToOtherShards(sharedDebts{qs.unsharedDebts.Take()}) }
+func (qs *quotas) shareWork() { qs.sendToOtherShards(sharedWork{qs.unsharedWork.Take()}) }
 
-// Receive counts the debts.
-func (m sharedDebts) Receive(qs *quotas, _ int) {
+// Receive counts the work.
+func (m sharedWork) Receive(qs *quotas, _ int) {
 	for _, c := range m.Charges {
-		qs.usage.AddDebt(qs.machine.Now.Mono, c.Quota, c.Amount)
+		qs.usage.AddUncapped(qs.machine.Now.Mono, c.Quota, c.Amount)
 	}
 }

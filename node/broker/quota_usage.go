@@ -32,11 +32,11 @@ type quotas struct {
 	image   *meta.Image
 	shards  int
 
-	usage         quota.Usage
-	unshared      quota.Charges            // not yet sent to the other shards
-	unsharedDebts quota.Charges            // the same for Charge
-	throttles     [quota.Request + 1]int64 // times that a client was above a quota of each kind
-	nextLogAt     time.Duration
+	usage        quota.Usage
+	unshared     quota.Charges            // not yet sent to the other shards
+	unsharedWork quota.Charges            // the same for Charge
+	throttles    [quota.Request + 1]int64 // times that a client was above a quota of each kind
+	nextLogAt    time.Duration
 
 	stepStart time.Duration // of the step in which the shard worked for the connections in served
 	served    []*throttle

@@ -11,8 +11,8 @@ import (
 type Quotas interface {
 	// Charge counts processing time.
 	Charge(*env.Cause, time.Duration)
-	// Debt returns how long the client needs to pay for the time that Charge has counted, and whether it has a quota.
-	Debt(*env.Cause) (debt time.Duration, hasQuota bool)
+	// Excess returns how long further work for a client should wait because of Charge, and whether it has a quota.
+	Excess(*env.Cause) (excess time.Duration, hasQuota bool)
 }
 
 // Charge counts processing time for the cause of the current work.
@@ -22,25 +22,25 @@ func (m *Machine) Charge(d time.Duration) {
 	}
 }
 
-// Debt returns how long further work for the current cause should wait, and whether that cause has a quota.
-func (m *Machine) Debt() (debt time.Duration, hasQuota bool) {
+// Excess returns how long further work for the current cause should wait, and whether that cause has a quota.
+func (m *Machine) Excess() (excess time.Duration, hasQuota bool) {
 	if cause := m.Cause(); cause != nil && m.Quotas != nil {
-		return m.Quotas.Debt(cause)
+		return m.Quotas.Excess(cause)
 	}
 	return 0, false
 }
 
-// IsInDebt reports whether further work for the current cause should wait.
-func (m *Machine) IsInDebt() bool {
-	debt, _ := m.Debt()
-	return debt > 0
+// ExceedsQuota reports whether further work for the current cause should wait.
+func (m *Machine) ExceedsQuota() bool {
+	excess, _ := m.Excess()
+	return excess > 0
 }
 
-// AwaitQuota suspends a task while its cause is in debt, unless isAborted reports true. It notices that, and a change
-// of the quota, within a second. The only possible error is env.ErrCancelled.
+// AwaitQuota suspends a task while its cause has an excess, unless isAborted reports true. It notices that, and a
+// change of the quota, within a second. The only possible error is env.ErrCancelled.
 func (m *Machine) AwaitQuota(t *env.Task, isAborted func() bool) error {
-	for debt, _ := m.Debt(); debt > 0 && !isAborted(); debt, _ = m.Debt() {
-		if err := m.Sleep(t, min(debt, time.Second)); err != nil {
+	for excess, _ := m.Excess(); excess > 0 && !isAborted(); excess, _ = m.Excess() {
+		if err := m.Sleep(t, min(excess, time.Second)); err != nil {
 			return err
 		}
 	}

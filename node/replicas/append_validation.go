@@ -16,9 +16,9 @@ import (
 // Most produced batches are validated at once. If that would make the step long (see decompress.Pacer), a task
 // validates the batch. Later batches of the partition wait behind it, so that their order stays the same.
 
-// maxValidationDebt is the debt (see machine.Quotas) above which a task validates no batch of a client. The batch does
-// not wait for the quota, because those of other clients would wait behind it.
-const maxValidationDebt = 30 * time.Second
+// maxValidationExcess is the excess (see machine.Quotas) above which a task validates no batch of a client. The
+// batch does not wait for the quota, because those of other clients would wait behind it.
+const maxValidationExcess = 30 * time.Second
 
 // validationQueue holds the parts for one replica that wait for their validation, in their order.
 //
@@ -88,7 +88,7 @@ func (q *validationQueue) validateAll(t *env.Task, pacer *decompress.Pacer) erro
 		w := q.waiting[0].w
 		t.SetCause(w.j.cause)
 		work := func(c *record.Compressor) error {
-			if debt, _ := w.j.s.Debt(); debt > maxValidationDebt {
+			if excess, _ := w.j.s.Excess(); excess > maxValidationExcess {
 				return kerr.RequestTimedOut
 			}
 			return w.validate(w.r, c)

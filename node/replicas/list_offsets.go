@@ -54,7 +54,7 @@ func (p *OffsetsPart) isBoundary(*Replica) bool {
 // Serve looks up the offsets.
 func (q OffsetsRequest) Serve(s *Set, _ int, reply func([]OffsetsResult)) {
 	needsSearch := func(p OffsetsPart) bool { return !p.isBoundary(nil) }
-	if _, hasQuota := s.Debt(); hasQuota && slices.ContainsFunc(q.Parts, needsSearch) {
+	if _, hasQuota := s.Excess(); hasQuota && slices.ContainsFunc(q.Parts, needsSearch) {
 		s.timeSearches.add(s, q, reply)
 		return
 	}

@@ -38,21 +38,21 @@ func TestABusyCleanerRestsForHalfOfTheTime(t *testing.T) {
 	}
 }
 
-// debtor is a machine.Quotas with one client that is deep in debt.
-type debtor string
+// oneAboveQuota is a machine.Quotas with one client that is far above its quota.
+type oneAboveQuota string
 
-func (debtor) Charge(*env.Cause, time.Duration) {}
+func (oneAboveQuota) Charge(*env.Cause, time.Duration) {}
 
-func (d debtor) Debt(c *env.Cause) (time.Duration, bool) {
+func (d oneAboveQuota) Excess(c *env.Cause) (time.Duration, bool) {
 	if c.Principal == string(d) {
 		return time.Hour, true
 	}
 	return 0, true
 }
 
-func TestLongBatchesOfAClientInDebtDoNotDelayThoseOfOthers(t *testing.T) {
+func TestLongBatchesOfAClientAboveItsQuotaDoNotDelayThoseOfOthers(t *testing.T) {
 	s, b := newAppendOrder(1), batchOfZeros(t, 16<<20)
-	s.Quotas = debtor("a")
+	s.Quotas = oneAboveQuota("a")
 	for _, principal := range []string{"a", "a", "a", "b"} {
 		s.Out.For(&env.Cause{Principal: principal}, func() { s.produce(principal, 0, b) })
 	}

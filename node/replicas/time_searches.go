@@ -16,7 +16,7 @@ const (
 
 // timeSearches are the lookups by time of the principals that have a quota for request time, in the order of their
 // arrival. One request may read a batch of every partition, so its parts are admitted a few at a time, while the
-// principal is not in debt.
+// principal has no excess.
 //
 // Invariant: a task runs serveAll for each key.
 type timeSearches map[string][]timeSearch

@@ -100,11 +100,13 @@ func (c *Client) setUsed(x *item) {
 // mayReadAhead reports whether a further load delays no reader, leaves room for what readers need, and is within the
 // quota of the current one.
 func (c *Client) mayReadAhead() bool {
-	return c.loads < parallelLoads && c.unusedBytes < c.CacheBytes/2 && !c.Machine.IsInDebt()
+	return c.loads < parallelLoads && c.unusedBytes < c.CacheBytes/2 && !c.Machine.ExceedsQuota()
 }
 
-// isOverloaded reports whether a fetch should come again later, because many loads wait or its client is in debt.
-func (c *Client) isOverloaded() bool { return len(c.queue) >= 8*parallelLoads || c.Machine.IsInDebt() }
+// isOverloaded reports whether a fetch should come again later, because many loads wait or its client has an excess.
+func (c *Client) isOverloaded() bool {
+	return len(c.queue) >= 8*parallelLoads || c.Machine.ExceedsQuota()
+}
 
 func (c *Client) startLoads() {
 	for len(c.queue) > 0 && c.loads < cmp.Or(c.Machine.Out.Knobs.StoreLoads, parallelLoads) {

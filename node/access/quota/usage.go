@@ -41,8 +41,8 @@ func (u *Usage) Add(now time.Duration, q Quota, amount float64) time.Duration {
 	return u.add(now, q, amount, q.Kind == Request || q.Kind == Connection)
 }
 
-// AddDebt is Add for an amount that counts in full, whatever its kind. A change of the quota forgives it.
-func (u *Usage) AddDebt(now time.Duration, q Quota, amount float64) time.Duration {
+// AddUncapped is Add for an amount that counts in full, whatever its kind. A change of the quota caps it.
+func (u *Usage) AddUncapped(now time.Duration, q Quota, amount float64) time.Duration {
 	return u.add(now, q, amount, false)
 }
 

@@ -91,7 +91,7 @@ func (p *Pacer) Run(t *env.Task, size int, isAborted func() bool, work Work) err
 	return p.run(job{t, isAborted, work, false}, size)
 }
 
-// RunWithinQuota is Run, but the work begins only while the cause of the task is not in debt. That may take minutes, in
+// RunWithinQuota is Run, but the work begins only while the cause of the task has no excess. That may take minutes, in
 // which the work of others goes on.
 func (p *Pacer) RunWithinQuota(t *env.Task, size int, isAborted func() bool, work Work) error {
 	return p.run(job{t, isAborted, work, true}, size)
@@ -129,7 +129,7 @@ func (p *Pacer) run(j job, size int) error {
 }
 
 func (p *Pacer) runLong(j job) error {
-	for p.isLongBusy || (j.waitsForQuota && p.Machine.IsInDebt()) {
+	for p.isLongBusy || (j.waitsForQuota && p.Machine.ExceedsQuota()) {
 		if err := p.awaitQuota(j); err != nil {
 			return err
 		}
@@ -157,7 +157,7 @@ func (p *Pacer) awaitQuota(j job) error {
 		return nil
 	}
 	err := p.Machine.AwaitQuota(j.t, j.isAborted)
-	if err == nil && p.Machine.IsInDebt() {
+	if err == nil && p.Machine.ExceedsQuota() {
 		return diskio.ErrBusy
 	}
 	return err
