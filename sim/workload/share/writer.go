@@ -114,6 +114,7 @@ func (p *queueWriter) produce() bool {
 }
 
 func (p *queueWriter) deleteRecords(t kafka.Partition, before int64) {
+	p.World.NothingDeleted = false
 	p.deletedBelow[t.Index] = max(p.deletedBelow[t.Index], before)
 	_, _ = p.callLeader(t, kafka.DeleteRecordsRequest(t, before, 200)) // the checks allow both outcomes
 }
