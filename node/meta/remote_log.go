@@ -24,7 +24,7 @@ const (
 // segments is in the store, too. See package tier. Kafka has the topic __remote_log_metadata for this.
 type RemoteLog struct {
 	Kind    RemoteKind
-	Version int64        // an image with at least this version has this List, or a later one
+	Version int64        // above that of the image before this List; its record may have a higher offset
 	Start   int64        // records before this offset are deleted, even if List still has them
 	List    RemoteObject // the root page of the list of segments; zero: there are none
 	Oldest  RemoteObject // the first segment of List, by which retention decides without a request to the store

@@ -60,7 +60,7 @@ func (s *Set) addReplica(t *meta.Topic, index int32, before predecessor) {
 		return
 	}
 	r := &Replica{s: s, key: key, topic: s.topics[t.ID], partition: partition.New(node), recoveries: before.recoveries}
-	r.remote = t.RemoteLog(index)
+	r.remote, r.remoteSince = t.RemoteLog(index), s.shard.image.Version()
 	name := logdir.DirName(t.Name, index)
 	r.files = logFiles{shard: s.shard, name: name, topicID: t.ID, dir: s.dirs.choose(key, name, p, s.startup.isRunning)}
 	if held := s.startup.expected[name]; held.TopicID == t.ID {

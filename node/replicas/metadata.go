@@ -199,7 +199,9 @@ func (s *Set) applyState(key meta.PartitionKey) {
 	}
 	r.setActive()
 	before, p := r.partition.State(), s.shard.image.Partition(key)
-	r.remote = s.shard.image.TopicByID(key.Topic).RemoteLog(key.Index)
+	if remote := s.shard.image.TopicByID(key.Topic).RemoteLog(key.Index); *remote != *r.remote {
+		r.remote, r.remoteSince = remote, s.shard.image.Version()
+	}
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
 	r.applyDir(p)
 	after := r.partition.State()

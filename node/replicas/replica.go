@@ -39,6 +39,7 @@ type Replica struct {
 	partition     *partition.Partition
 	log           *storage.Log
 	remote        *meta.RemoteLog // as last replayed
+	remoteSince   int64           // a version of the metadata that has remote
 	state         lifecycle
 	jobs          jobs
 	loadWaiters   []func()      // called when the log is opened or has failed

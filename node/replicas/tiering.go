@@ -36,9 +36,10 @@ type tiering struct {
 
 // tieringStatus is what tiering knows about a replica that has led a partition with a remote log.
 type tieringStatus struct {
-	epoch   int32           // the leader epoch; a later leader may have deleted objects of these versions
-	saved   *meta.RemoteLog // the latest version that a restore would get at least
-	unsaved *meta.RemoteLog // a later one, or nil; it is kept until it is saved, however many follow
+	epoch        int32           // the leader epoch; a later leader may have deleted objects of these versions
+	saved        *meta.RemoteLog // the latest version that a restore would get at least
+	unsaved      *meta.RemoteLog // a later one, or nil; it is kept until it is saved, however many follow
+	unsavedSince int64           // a version of the metadata that has unsaved
 
 	// Objects outlive their use for odradek.remote.delete.delay.ms, because a trial restore may read them.
 	aged, aging *meta.RemoteLog // versions that were saved that long ago, and at agingSince
@@ -77,7 +78,7 @@ func (s *Set) StoreChecked(m message.StoreChecked) {
 		if !m.IsWritable || !isRemote || !r.Leads() || !r.hasLogBounds() {
 			continue
 		}
-		r.ensureTiering().noteSaved(r.remote, m.SavedVersion)
+		r.ensureTiering().noteSaved(r.remote, r.remoteSince, m.SavedVersion)
 		r.tiering.age(s.Now.Mono, delay)
 		x.enqueueIfDue(r)
 	}
@@ -93,15 +94,16 @@ func (r *Replica) ensureTiering() *tieringStatus {
 	return r.tiering
 }
 
-// noteSaved records that the store has the metadata up to a version.
-func (s *tieringStatus) noteSaved(current *meta.RemoteLog, version int64) {
+// noteSaved records that the store has the metadata up to a version. since is a version that has the current log.
+// RemoteLog.Version cannot tell that: a change of the voters may take the offset that the controller has expected.
+func (s *tieringStatus) noteSaved(current *meta.RemoteLog, since, version int64) {
 	switch {
-	case current.Version <= version:
+	case since <= version:
 		s.saved, s.unsaved = current, nil
 	case s.unsaved == nil:
-		s.unsaved = current
-	case s.unsaved.Version <= version:
-		s.saved, s.unsaved = s.unsaved, current
+		s.unsaved, s.unsavedSince = current, since
+	case s.unsavedSince <= version:
+		s.saved, s.unsaved, s.unsavedSince = s.unsaved, current, since
 	}
 }
 
