@@ -15,6 +15,7 @@ type topicCmd struct {
 	List     topicListCmd     `cmd:"" help:"List topics."`
 	Describe topicDescribeCmd `cmd:"" help:"Show the partitions of topics with their leaders, replicas and ISR."`
 	Alter    topicAlterCmd    `cmd:"" help:"Change the replication factor of a topic."`
+	Limit    topicLimitCmd    `cmd:"" help:"Set or show the limits for the partitions and bytes of all topics with a prefix."`
 	Delete   topicDeleteCmd   `cmd:"" help:"Delete topics."`
 	Restore  topicRestoreCmd  `cmd:"" help:"Produce the records in the directories of a deleted topic to a topic."`
 }

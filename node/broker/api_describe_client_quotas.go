@@ -8,5 +8,5 @@ func init() { addHandler((*shard).describeClientQuotas) }
 
 // describeClientQuotas handles a DescribeClientQuotas request.
 func (s *shard) describeClientQuotas(k *call, req *kmsg.DescribeClientQuotasRequest) {
-	k.reply(s.image.Quotas().Describe(req))
+	k.reply(s.image.DescribeQuotas(req))
 }

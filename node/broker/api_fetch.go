@@ -30,7 +30,8 @@ func (s *shard) handleFetch(k *call, req *kmsg.FetchRequest) {
 	}
 	isThrottled := k.conn.throttle != nil && k.conn.throttle.limitFetch(req)
 	q := fetchRequest{
-		ID: id, Req: req, Listener: k.conn.listener, From: k.checkedSender(), Payer: k.client(), IsThrottled: isThrottled,
+		ID: id, Req: req, Listener: k.conn.listener, From: k.checkedSender(), Payer: k.client(),
+		IsThrottled: isThrottled,
 	}
 	machine.SendPeerRequest(s.fetches, to, s.image.Version(), q, k.replyFetch)
 }

@@ -77,6 +77,10 @@ func withBroker(req kmsg.Request, id int32, epoch int64) kmsg.Request {
 		own := *req
 		own.BrokerID, own.BrokerEpoch = id, epoch
 		return &own
+	case *wire.PrefixSizesRequest:
+		own := *req
+		own.BrokerID, own.BrokerEpoch = id, epoch
+		return &own
 	case *wire.ReplicaLostRequest:
 		own := *req
 		own.BrokerID, own.BrokerEpoch = id, epoch

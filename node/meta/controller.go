@@ -33,11 +33,12 @@ type Controller struct {
 	random         *rand.Rand
 	nextProducerID int64 // lower ids were given to brokers, whether their record is replayed or not
 
-	settings  *nodeSettings
-	configs   configChanger
-	assigner  replicaAssigner
-	sessions  brokerSessions
-	mutations mutationLimiter
+	settings   *nodeSettings
+	configs    configChanger
+	assigner   replicaAssigner
+	sessions   brokerSessions
+	mutations  mutationLimiter
+	partitions partitionLimiter
 }
 
 // NewController returns a controller for the image. settings are the static settings of its
@@ -51,6 +52,7 @@ func NewController(image *Image, settings *config.Broker, random *rand.Rand) *Co
 	c.assigner = replicaAssigner{image, settings, random}
 	c.sessions = brokerSessions{settings.Duration(config.BrokerSessionTimeoutMs), map[int32]*brokerSession{}}
 	c.mutations.usage = quota.NewUsage(windows, seconds)
+	c.partitions.image = image
 	return c
 }
 

@@ -24,7 +24,7 @@
 //	              reassignment complete? -> ELR -> leader -> PartitionChangeRecord
 //
 // The Controller has one method for each API. What they share is in parts that do not know it:
-// nodeSettings, configChanger, replicaAssigner, brokerSessions and mutationLimiter.
+// nodeSettings, configChanger, replicaAssigner, brokerSessions, mutationLimiter and partitionLimiter.
 //
 // All decisions keep one invariant: every member of ISR and ELR (KIP-966) has all
 // committed records. A replica is removed from both only while enough others remain to

@@ -31,6 +31,7 @@ type Image struct {
 	brokers        map[int32]*Broker
 	brokerIDs      []int32 // ascending
 	quotas         quota.Limits
+	prefixLimits   []PrefixLimit // sorted
 	configs        map[resource]ConfigSet
 	features       map[string]int16 // finalized levels
 	nextProducerID int64

@@ -62,6 +62,8 @@ func (im *Image) apply(r Record) error {
 		return im.unregister(r)
 	case *ConfigRecord:
 		im.setConfig(r)
+	case *PrefixLimit:
+		im.setPrefixLimit(r)
 	case *OwnerRecord:
 		im.setOwner(r)
 	case *AccessControlEntryRecord:

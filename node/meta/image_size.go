@@ -83,7 +83,7 @@ func (im *Image) configGrowth(r *ConfigRecord) (growth int) {
 	return growth
 }
 
-// accessGrowth is growth for ACLs, quotas and credentials.
+// accessGrowth is growth for ACLs, quotas, limits and credentials.
 func (im *Image) accessGrowth(r Record) int {
 	switch r := r.(type) {
 	case *AccessControlEntryRecord:
@@ -94,6 +94,8 @@ func (im *Image) accessGrowth(r Record) int {
 		}
 	case *ClientQuotaRecord:
 		return im.quotaGrowth(r)
+	case *PrefixLimit:
+		return r.size() - im.PrefixLimit(r.Prefix).size()
 	case *CredentialRecord:
 		return credentialSize(r.Credential) - im.storedCredentialSize(r.User, r.Mechanism)
 	case *RemoveCredentialRecord:

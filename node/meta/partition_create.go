@@ -33,6 +33,7 @@ func (c *Controller) CreatePartitions(req *kmsg.CreatePartitionsRequest) ([]Reco
 		return nil, resp
 	}
 	var records []Record
+	c.partitions.begin()
 	for i := range req.Topics {
 		t := &req.Topics[i]
 		switch count[t.Topic] {
@@ -81,6 +82,9 @@ func (c *Controller) addPartitions(req *kmsg.CreatePartitionsRequestTopic) ([]Re
 	}
 	lists, err := c.assigner.assignAdded(req, int(req.Count)-first, int16(len(t.Partitions[0].Replicas)))
 	if err == nil {
+		err = c.partitions.check(t.Name, len(lists))
+	}
+	if err == nil {
 		err = c.mutations.count(len(lists))
 	}
 	if err != nil {
@@ -95,6 +99,7 @@ func (c *Controller) addPartitions(req *kmsg.CreatePartitionsRequestTopic) ([]Re
 		}
 		records = append(records, p)
 	}
+	c.partitions.add(t.Name, len(lists))
 	return records, nil
 }
 

@@ -22,10 +22,13 @@ func (c *Controller) AlterClientQuotas(
 			count[e]++
 		}
 	}
+	prefixes := map[string]bool{}
 	for _, entry := range req.Entries {
 		var changes []Record
 		e, err := quotaEntity(entry)
 		switch {
+		case isPrefixEntry(entry):
+			changes, err = c.alterPrefixLimit(entry, prefixes)
 		case err != nil:
 		case count[e] < 0: // a duplicate that has a response already
 			continue

@@ -59,6 +59,8 @@ func newRecord(key int16) Record {
 		return &ClearELRRecord{}
 	case remoteLogType:
 		return &RemoteLogRecord{}
+	case prefixLimitType:
+		return &PrefixLimit{}
 	case ownerType:
 		return &OwnerRecord{}
 	case testRecordType:

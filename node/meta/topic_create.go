@@ -27,6 +27,7 @@ func (c *Controller) CreateTopics(req *kmsg.CreateTopicsRequest) ([]Record, *kms
 		return nil, resp
 	}
 	var records []Record
+	c.partitions.begin()
 	for i := range req.Topics {
 		t := &req.Topics[i]
 		if count[t.Topic] < 0 {
@@ -85,6 +86,9 @@ func (c *Controller) createTopic(
 	}
 	assignment, err := c.assigner.assign(t)
 	if err == nil {
+		err = c.partitions.check(t.Topic, len(assignment))
+	}
+	if err == nil {
 		err = c.mutations.count(len(assignment))
 	}
 	if err != nil {
@@ -104,6 +108,7 @@ func (c *Controller) createTopic(
 		}
 		records = append(records, p)
 	}
+	c.partitions.add(t.Topic, len(assignment))
 	return records, c.createdTopic(t.Topic, id, assignment, configs)
 }
 

@@ -58,6 +58,10 @@ var (
 		"What all clients together use of a shared limit.", "limit")
 	LimitRefusals = define(Counter, "odradek_limit_refusals_total",
 		"Requests that were refused at a shared limit, or at a limit of a topic prefix.", "limit")
+	PrefixStoredBytes = define(MaxGauge, "odradek_topic_prefix_stored_bytes",
+		"Bytes that the whole cluster stores of a topic prefix with a limit.", "prefix")
+	PrefixMaxStoredBytes = define(MaxGauge, "odradek_topic_prefix_max_stored_bytes",
+		"The limit for these bytes.", "prefix")
 	Denials = define(Counter, "odradek_authorizer_denials_total",
 		"Actions that ACLs deny, or would deny if they were enforced.")
 )

@@ -5,6 +5,7 @@ type recordLayout struct {
 	timeDelta   int64
 	offsetDelta int32
 	keyLength   int32 // negative: null
+	valueLength int32 // the same
 }
 
 // walkRecord skips one record and checks its structure, without copying it.
@@ -26,7 +27,7 @@ func (c *cursor) walkRecord() (s recordLayout, err error) {
 		c.pos = at
 		err = c.skipHeaders(c.consumed + int64(begin+length))
 	}
-	return recordLayout{int64(timeDelta), int32(offsetDelta), int32(keyLength)}, err
+	return recordLayout{int64(timeDelta), int32(offsetDelta), int32(keyLength), int32(valueLength)}, err
 }
 
 // exceedsMaxRecord reports whether a record that declares this length is too large.
@@ -74,7 +75,8 @@ func (c *cursor) walkAnyRecord() (s recordLayout, err error) {
 	if err != nil {
 		return s, err
 	}
-	if _, err = c.skipField(); err != nil {
+	s.valueLength, err = c.skipField()
+	if err != nil {
 		return s, err
 	}
 	return s, c.skipHeaders(end)

@@ -15,6 +15,8 @@ type Validated struct {
 	AppendTime   int64           // time of the append in ms if it replaces the records' timestamps, else NoTimestamp
 	Recompressed bool
 	Coordinator  bool // written by the partition's coordinator: sequence numbers are not checked
+
+	OnlyTombstones bool // all values are null
 }
 
 // Assign stamps the batch with its offset and the leader epoch. If the header has a wrong largest
@@ -60,7 +62,7 @@ func Validate(b []byte, r Rules) (Validated, error) {
 		return Validated{}, err
 	}
 	v := Validated{Batch: batch, Count: batch.Count(), AppendTime: NoTimestamp}
-	v.Max, err = validateRecords(batch, &r)
+	v.Max, v.OnlyTombstones, err = validateRecords(batch, &r)
 	if err != nil {
 		return Validated{}, err
 	}
@@ -109,8 +111,8 @@ func validateProducer(b Batch) error {
 	return nil
 }
 
-// validateRecords checks all records and returns the largest timestamp.
-func validateRecords(b Batch, r *Rules) (TimestampOffset, error) {
+// validateRecords checks all records. It returns the largest timestamp, and reports whether all values are null.
+func validateRecords(b Batch, r *Rules) (_ TimestampOffset, onlyTombstones bool, _ error) {
 	cur := cursor{buf: b[HeaderSize:]}
 	if codec := b.Codec(); codec != None {
 		c := r.compressor()
@@ -118,19 +120,23 @@ func validateRecords(b Batch, r *Rules) (TimestampOffset, error) {
 		var err error
 		cur, err = c.cursor(codec, b[HeaderSize:], r.MaxDecompressed)
 		if err != nil {
-			return NoTimestampOffset(), formatProduceError(err)
+			return NoTimestampOffset(), false, formatProduceError(err)
 		}
 		cur.maxRecord = r.MaxRecordBytes
 	}
-	latest, bad, err := checkRecords(&cur, b, r)
+	values := 0
+	latest, bad, err := checkRecords(&cur, b, r, &values)
 	if err != nil {
-		return NoTimestampOffset(), formatProduceError(err)
+		return NoTimestampOffset(), false, formatProduceError(err)
 	}
-	return latest, bad.err()
+	return latest, values == 0, bad.err()
 }
 
-// checkRecords reads all records and collects the invalid ones. err is an error of the format.
-func checkRecords(cur *cursor, b Batch, r *Rules) (latest TimestampOffset, invalid recordErrors, err error) {
+// checkRecords reads all records and collects the invalid ones. It counts the values that are not null. err is an
+// error of the format.
+func checkRecords(
+	cur *cursor, b Batch, r *Rules, values *int,
+) (latest TimestampOffset, invalid recordErrors, err error) {
 	latest = NoTimestampOffset()
 	base, count, appendTime := b.BaseTimestamp(), b.Count(), b.TimestampType() == LogAppendTime
 	for i := range count {
@@ -153,6 +159,9 @@ func checkRecords(cur *cursor, b Batch, r *Rules) (latest TimestampOffset, inval
 			invalid.add(i, r.timestampMessage(ts, &invalid))
 		}
 		latest.Observe(ts, int64(i))
+		if s.valueLength >= 0 {
+			*values++
+		}
 	}
 	return latest, invalid, cur.end()
 }

@@ -232,13 +232,18 @@ func (j *AppendJob) appendWithinLimits(r *Replica, v *record.Validated) (partiti
 	if r.log == nil || !r.partition.Leads() {
 		return r.append(v, acks)
 	}
-	if err := j.s.checkNewProducer(r, v.Batch, client); err != nil {
-		return partition.AppendInfo{}, cmp.Or(r.partition.CheckAppend(acks), err)
+	refusal := j.s.checkNewProducer(r, v.Batch, client)
+	if refusal == nil {
+		refusal = j.s.checkPrefixes(r, v, client)
+	}
+	if refusal != nil {
+		return partition.AppendInfo{}, cmp.Or(r.partition.CheckAppend(acks), refusal)
 	}
 	known := r.log.Producers().Len()
 	a, err := r.append(v, acks)
-	if err == nil {
+	if err == nil && !a.Duplicate {
 		j.s.chargeAppend(r, client, known)
+		countInPrefixes(r, len(v.Batch))
 	}
 	return a, err
 }

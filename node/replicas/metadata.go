@@ -53,6 +53,7 @@ func (s *Set) ReplaySnapshot(end int64, records []meta.Record, done func()) {
 	*s.shard.image = *fresh
 	s.shard.closeStaleLinks()
 	s.reloadConfig()
+	s.prefixLimits.configureAll()
 	for t := range s.shard.image.Topics() {
 		if s.topics[t.ID] == nil {
 			s.addTopic(t)
@@ -84,6 +85,7 @@ func (s *Set) Open(b *logdir.Startup) {
 	s.dirs.found, s.dirs.manifestTopics = maps.Clone(b.PartitionDirs), maps.Clone(b.ManifestTopics)
 	s.journals.old = maps.Clone(b.OldJournals)
 	s.reloadConfig()
+	s.prefixLimits.configureAll()
 	s.journals.create()
 	s.indexes = segment.NewIndexCache(cmp.Or(s.Out.Knobs.IndexCacheBytes, maxIndexBytes))
 	s.loader.openAtStartLeft = s.shard.staticConfig.Int(config.OdradekOpenAtStart)
@@ -106,6 +108,11 @@ func (s *Set) configure(r meta.Record) {
 			s.reloadConfig()
 		}
 		s.forTopicsOf(r, s.configureTopic)
+	case *meta.PrefixLimit:
+		s.prefixLimits.configure(r.Prefix)
+		for t := range s.shard.image.TopicsWithPrefix(r.Prefix) {
+			s.configureTopic(t)
+		}
 	}
 }
 
@@ -169,7 +176,8 @@ func (s *Set) configureTopic(t *meta.Topic) {
 		s.topics[t.ID] = x
 	}
 	x.config = s.shard.config.Topic(s.shard.image.Configs(meta.ResourceTopic, x.name).Map())
-	x.log = logdir.LogConfig(&x.config)
+	x.log, x.prefixes = logdir.LogConfig(&x.config), s.prefixLimits.of(x.name)
+	x.log.DeletesActiveSegment = len(x.prefixes) > 0 // otherwise a prefix could stay full without any record
 	if x.log.Compact {
 		s.cleaner.start()
 	}

@@ -15,6 +15,7 @@ func (s *Set) AddMetrics(out *machine.Scrape) {
 	out.Add(metrics.ISRShrinks, s.isrChanges.shrinks)
 	out.Add(metrics.ISRExpands, s.isrChanges.expands)
 	s.cleaner.addMetrics(out)
+	s.prefixLimits.addMetrics(out)
 	s.addTraffic(out)
 	s.addTieringMetrics(out)
 	s.addCounts(out)

@@ -17,9 +17,10 @@ import (
 
 // topic is the configuration of a topic, shared by its replicas.
 type topic struct {
-	name   string
-	config config.Topic
-	log    storage.Config // the logs keep a pointer to it, so it is changed in place
+	name     string
+	config   config.Topic
+	prefixes []*prefixUsage // with a limit for its bytes
+	log      storage.Config // the logs keep a pointer to it, so it is changed in place
 
 	traffic       traffic
 	remoteTraffic tier.Traffic

@@ -46,7 +46,8 @@ type Set struct {
 	watches        map[watchKey]*watch
 	timeSearches   timeSearches
 	leaderThrottle throttle // for records sent to followers
-	traffic        traffic  // of all topics, including deleted ones
+	prefixLimits   prefixLimits
+	traffic        traffic // of all topics, including deleted ones
 
 	// Files.
 	dirs           logDirs
@@ -115,6 +116,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.mover.throttle = throttle{shard: sh, key: config.ReplicaAlterLogDirsIOMaxBytesPerSecond}
 	s.fetchers = newFetchers(sh, &s.loader)
 	s.checkpointer = checkpointer{shard: sh, replicas: &s.replicas, active: &s.active}
+	s.prefixLimits = prefixLimits{shard: sh, replicas: &s.replicas, byPrefix: map[string]*prefixUsage{}}
 	s.sizeChecker = sizeChecker{shard: sh}
 	s.scrubber = scrubber{shard: sh, replicas: &s.replicas, loader: &s.loader}
 	s.repairer = repairer{shard: sh, active: &s.active, links: map[int32]*machine.Link{}}

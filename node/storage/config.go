@@ -20,6 +20,9 @@ type Config struct {
 	FlushMs         int64 // flush.ms; with a larger FlushMessages, sync at least this often
 	IsTiered        bool  // the limits of retention are local.retention.*, and it deletes only what is uploaded
 
+	// DeletesActiveSegment means that the last segment ends, and so is deleted, when the start passes all its records.
+	DeletesActiveSegment bool
+
 	compact.Policy
 }
 

@@ -61,8 +61,19 @@ func (r *Retention) writeStart(t *env.Task, to int64) error {
 		r.segments.Start = max(r.segments.Start, to)
 		r.state.epochs.TruncateFromStart(r.segments.Start)
 		r.opts.Owner.LogAdvanced(t.Now(), t.Out())
+		r.rollIfDeleted(t.Out())
 	}
 	return r.state.removeOldSegments(t)
+}
+
+// rollIfDeleted ends the active segment if it has only deleted records. See Config.DeletesActiveSegment.
+func (r *Retention) rollIfDeleted(out *env.Outbox) {
+	if !r.opts.Config.DeletesActiveSegment || r.segments.Len() == 0 || r.status.Truncations > 0 {
+		return
+	}
+	if s := r.segments.Active(); s.Size > 0 && s.End <= r.segments.Start && r.status.StopErr == nil {
+		r.creator.roll(out)
+	}
 }
 
 // Retain deletes the oldest segments if they are too old (retention.ms, by their largest

@@ -18,8 +18,9 @@ const (
 	Forwarded      = 20003
 	ConsumerLag    = 20004
 	AlterRemoteLog = 20005
+	PrefixSizes    = 20006
 
-	firstPeerKey, lastPeerKey = Raft, AlterRemoteLog
+	firstPeerKey, lastPeerKey = Raft, PrefixSizes
 )
 
 // peerNames are the names of our own APIs.
@@ -30,6 +31,7 @@ var peerNames = map[int16]string{
 	Forwarded:      "Forwarded",
 	ConsumerLag:    "ConsumerLag",
 	AlterRemoteLog: "AlterRemoteLog",
+	PrefixSizes:    "PrefixSizes",
 }
 
 // peerMessage is embedded in all our own messages. They have only version 0.
@@ -62,6 +64,8 @@ func NewRequest(key int16) kmsg.Request {
 		return new(ConsumerLagRequest)
 	case AlterRemoteLog:
 		return new(AlterRemoteLogRequest)
+	case PrefixSizes:
+		return new(PrefixSizesRequest)
 	case Forwarded:
 		return new(ForwardedRequest)
 	}

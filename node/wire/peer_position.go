@@ -22,6 +22,8 @@ func WithPosition(req kmsg.Request, position []byte) kmsg.Request {
 		return withPositionTag(*r, position)
 	case *AlterRemoteLogRequest:
 		return withPositionTag(*r, position)
+	case *PrefixSizesRequest:
+		return withPositionTag(*r, position)
 	case *ForwardedRequest:
 		return withPositionTag(*r, position)
 	}

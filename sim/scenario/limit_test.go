@@ -36,9 +36,9 @@ func newTenantCluster(t testing.TB, more ...config.Setting) *aclCluster {
 			kmsg.ACLResourceTypeTopic, kmsg.ACLResourceTypeGroup, kmsg.ACLResourceTypeTransactionalId,
 		} {
 			acls.Creations = append(acls.Creations, kmsg.CreateACLsRequestCreation{
-				ResourceType: of, ResourceName: prefixOf(tenant), ResourcePatternType: kmsg.ACLResourcePatternTypePrefixed,
-				Principal: tenant.Principal, Host: "*",
-				Operation: kmsg.ACLOperationAll, PermissionType: kmsg.ACLPermissionTypeAllow,
+				ResourceType: of, ResourceName: prefixOf(tenant), Principal: tenant.Principal, Host: "*",
+				ResourcePatternType: kmsg.ACLResourcePatternTypePrefixed,
+				Operation:           kmsg.ACLOperationAll, PermissionType: kmsg.ACLPermissionTypeAllow,
 			})
 		}
 	}

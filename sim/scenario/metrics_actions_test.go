@@ -315,6 +315,10 @@ func accessActions(t metricTest) {
 func limitActions(t metricTest) {
 	c := newTenantCluster(t.T)
 	t.expect(c.w, func() { c.fill(alice, newGroupCommit) }, readings{metrics.LimitUsed: up, metrics.LimitRefusals: 1})
+	t.expect(c.w, func() {
+		c.change(prefixLimit("a", wire.MaxStoredBytes, 1000))
+		c.expect(alice, 0, produceOf("a", -1, 0, nil), nil)
+	}, readings{metrics.PrefixStoredBytes: up, metrics.PrefixMaxStoredBytes: 1000})
 	t.expect(c.w, c.nodes[0].Kill, readings{metrics.LimitSize: down})
 }
 

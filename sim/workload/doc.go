@@ -21,6 +21,7 @@
 //	quotas      throttling
 //	compaction  a compacted topic
 //	share       a share group, with key order, backoff and dead letters
+//	limits      a topic prefix with limits for its partitions and bytes
 //	rot         damage to all replicas of a partition
 //	hostile     a tenant who sends extreme and malformed requests
 //	upgrade     a cluster that starts below the level that its nodes support, and is finalized

@@ -31,6 +31,7 @@ type List struct {
 	Quotas       QuotaParams      `json:",omitzero"`
 	Compaction   CompactionParams `json:",omitzero"`
 	ShareGroups  ShareParams      `json:",omitzero" name:"share-groups"`
+	Limits       LimitParams      `json:",omitzero"`
 	Rot          RotParams        `json:",omitzero"`
 	Hostile      HostileParams    `json:",omitzero"`
 	Upgrade      UpgradeParams    `json:",omitzero"`

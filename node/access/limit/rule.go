@@ -70,7 +70,8 @@ func (r Rule) Check(u *Usage, c Client, amount, moved int64) *Refusal {
 	text := fmt.Sprintf("the limit %v (%d) is reached: %d are in use, and %d more are needed. %s",
 		r.Kind, r.Size, u.Total(), amount, kinds[r.Kind].remedy)
 	if c.IsTenant {
-		text = fmt.Sprintf("%.200s has used its part of the limit %v (%d): it may have %d, has %d, and needs %d more. %s",
+		text = fmt.Sprintf(
+			"%.200s has used its part of the limit %v (%d): it may have %d, has %d, and needs %d more. %s",
 			c.Principal, r.Kind, r.Size, part, own, moved+amount, kinds[r.Kind].remedy)
 	}
 	return &Refusal{r.Kind.String(), text}

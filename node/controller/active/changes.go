@@ -107,6 +107,9 @@ func (c *changes) addSetting(im *meta.Image, r meta.Record) {
 		} else {
 			c.addf("%s: the quota %s is set to %.15g", entityOf(r), r.Key, r.Value)
 		}
+	case *meta.PrefixLimit:
+		c.addf("topic prefix %q: the limits are %d partitions and %d bytes (0: none)",
+			r.Prefix, r.Partitions, r.StoredBytes)
 	case *meta.CredentialRecord:
 		c.addf("user %.250q: a SCRAM password is set", r.User)
 	case *meta.RemoveCredentialRecord:

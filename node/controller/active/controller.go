@@ -27,6 +27,7 @@ type Controller struct {
 
 	queue      *queue        // of the current epoch; nil: this node is not active
 	commitTime metrics.Meter // in ns
+	sizes      prefixSizes   // of the current epoch
 	refusals   limit.Refusals
 }
 
@@ -88,7 +89,7 @@ func (c *Controller) Activate(epoch int32) {
 		node: c.node, replica: c.log.Replica, guard: c.log.Guard, afterReplay: c.afterReplay,
 		commitTime: &c.commitTime, epoch: epoch, scope: c.node.NewScope(),
 	}
-	c.queue = q
+	c.queue, c.sizes = q, prefixSizes{byBroker: map[int32]*brokerSizes{}}
 	c.decisions.Activate(c.node.Now.Mono, newControllerGrace)
 	c.suspectVoters()
 	if c.node.Image.Version() < 0 {

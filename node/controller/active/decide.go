@@ -45,6 +45,8 @@ func (c *Controller) Handle(from *wire.Sender, req kmsg.Request, done func(kmsg.
 		reply(c.voters.unregister(req))
 	case *kmsg.DescribeQuorumRequest:
 		reply(c.describeQuorum(req))
+	case *wire.PrefixSizesRequest:
+		reply(c.sizes.report(c.node.Now.Mono, c.node.Image, req))
 	case *kmsg.ElectLeadersRequest:
 		hasLogEnds := func() bool { return !c.decisions.AwaitsLogEnds(req) }
 		pollUntil(c.node, c.log.Replica, logEndsTimeout, hasLogEnds, func(bool) { propose() })
@@ -57,9 +59,14 @@ func (c *Controller) Handle(from *wire.Sender, req kmsg.Request, done func(kmsg.
 // metadata is used up.
 func (c *Controller) withinImageLimit(from *wire.Sender, req kmsg.Request, decide decider) decider {
 	return func() ([]meta.Record, kmsg.Response) {
+		c.decisions.TakeRefusal() // of a node's own request
 		records, resp := decide()
 		client := c.clientOf(from, req)
-		records, refusal := c.decisions.Charge(client, records)
+		refusal := c.decisions.TakeRefusal()
+		if refusal != nil {
+			c.refusals.Add(c.node.Machine, client, wire.KeyName(req.Key()), refusal)
+		}
+		records, refusal = c.decisions.Charge(client, records)
 		if refusal != nil {
 			c.refusals.Add(c.node.Machine, client, wire.KeyName(req.Key()), refusal)
 			return nil, wire.ErrorResponseWithMessage(req, kerr.PolicyViolation.Code, refusal.Message)

@@ -138,6 +138,7 @@ var accessProbes = map[kmsg.Key]func(*accessProbe) kmsg.Request{
 	kmsg.AllocateProducerIDs:  onCluster(opClusterAction, kmsg.AllocateProducerIDsRequest{BrokerID: kafka.MissingID}),
 	kmsg.AssignReplicasToDirs: onCluster(opClusterAction, kmsg.AssignReplicasToDirsRequest{BrokerID: kafka.MissingID}),
 	wire.AlterRemoteLog:       onCluster(opClusterAction, wire.AlterRemoteLogRequest{BrokerID: kafka.MissingID}),
+	wire.PrefixSizes:          onCluster(opClusterAction, wire.PrefixSizesRequest{BrokerID: kafka.MissingID}),
 	wire.ReplicaLost:          onCluster(opClusterAction, wire.ReplicaLostRequest{BrokerID: kafka.MissingID}),
 	wire.ConsumerLag:          onCluster(opClusterAction, wire.ConsumerLagRequest{}),
 	wire.MetadataPull:         (*accessProbe).metadataPull,
@@ -147,7 +148,8 @@ var accessProbes = map[kmsg.Key]func(*accessProbe) kmsg.Request{
 var probedAPIs = map[string][]*wire.API{
 	world.Plaintext: append(wire.ListedAPIs(wire.OnBroker), wire.APIForKey(wire.ConsumerLag)),
 	world.Controller: append(wire.ListedAPIs(wire.OnController),
-		wire.APIForKey(wire.ReplicaLost), wire.APIForKey(wire.AlterRemoteLog), wire.APIForKey(wire.MetadataPull)),
+		wire.APIForKey(wire.ReplicaLost), wire.APIForKey(wire.AlterRemoteLog), wire.APIForKey(wire.MetadataPull),
+		wire.APIForKey(wire.PrefixSizes)),
 }
 
 // accessProbe is one request, with the response that the model expects.

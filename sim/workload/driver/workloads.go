@@ -10,6 +10,7 @@ import (
 	"odradek/sim/workload/groupmodel"
 	"odradek/sim/workload/groups"
 	"odradek/sim/workload/hostile"
+	"odradek/sim/workload/limits"
 	"odradek/sim/workload/logs"
 	"odradek/sim/workload/lookups"
 	"odradek/sim/workload/management"
@@ -72,6 +73,8 @@ func (d *Driver) phasesOf(name string) []client.Phases {
 		return []client.Phases{compaction.Phases(e)}
 	case "share-groups":
 		return []client.Phases{share.Phases(e)}
+	case "limits":
+		return []client.Phases{limits.Phases(e)}
 	case "rot":
 		return []client.Phases{rot.Phases(e)}
 	case "hostile":

@@ -1,0 +1,89 @@
+package scenario_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/wire"
+)
+
+// prefixLimit returns the request that sets a limit, or removes it with 0.
+func prefixLimit(prefix, key string, value float64) kmsg.Request {
+	return &kmsg.AlterClientQuotasRequest{Version: 1, Entries: []kmsg.AlterClientQuotasRequestEntry{{
+		Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: wire.TopicPrefixEntity, Name: &prefix}},
+		Ops:    []kmsg.AlterClientQuotasRequestEntryOp{{Key: key, Value: value, Remove: value == 0}},
+	}}}
+}
+
+func TestAPrefixGetsNoPartitionsBeyondItsLimit(t *testing.T) {
+	c := newTenantCluster(t)
+	c.expect(alice, 0, prefixLimit("a", wire.MaxPartitions, 9), kerr.ClusterAuthorizationFailed)
+	for _, req := range []kmsg.Request{
+		prefixLimit("", wire.MaxPartitions, 1), prefixLimit("a*", wire.MaxPartitions, 1),
+		prefixLimit("a", "producer_byte_rate", 1), prefixLimit("a", wire.MaxPartitions, 1.5),
+	} {
+		c.expect(superUser, 0, req, kerr.InvalidRequest)
+	}
+	c.change(prefixLimit("a", wire.MaxPartitions, 3))
+	c.change(prefixLimit("ab", wire.MaxPartitions, 1))
+	c.restart()
+	created := c.expect(alice, 0, topicCreation("ab1", "ab2", "a2", "a3"), nil).(*kmsg.CreateTopicsResponse)
+	for i, want := range []error{nil, kerr.PolicyViolation, nil, kerr.PolicyViolation} {
+		if got := created.Topics[i]; kerr.ErrorForCode(got.ErrorCode) != want {
+			t.Errorf("%s gets error %d", got.Topic, got.ErrorCode)
+		}
+	}
+	c.expectLog(1, `CreateTopics of "User:alice" is refused: the topics that begin with "a" have 3 partitions`)
+	more := &kmsg.CreatePartitionsRequest{
+		TimeoutMillis: 5000, Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: "a", Count: 2}},
+	}
+	c.expect(superUser, 0, more, kerr.PolicyViolation)
+	c.expect(bob, 0, topicCreation("b1"), nil)
+
+	described := func(filter ...kmsg.DescribeClientQuotasRequestComponent) int {
+		resp := c.expect(superUser, 0, &kmsg.DescribeClientQuotasRequest{Components: filter}, nil)
+		return len(resp.(*kmsg.DescribeClientQuotasResponse).Entries)
+	}
+	prefixes := described(kmsg.DescribeClientQuotasRequestComponent{
+		EntityType: wire.TopicPrefixEntity, MatchType: kmsg.QuotasMatchTypeAny,
+	})
+	if prefixes != 2 || described() != 0 {
+		t.Errorf("%d prefixes are described, and %d quotas", prefixes, described())
+	}
+	c.change(prefixLimit("a", wire.MaxPartitions, 0))
+	c.expect(alice, 0, more, nil)
+}
+
+func TestAFullPrefixRefusesOnlyNewRecords(t *testing.T) {
+	c := newTenantCluster(t)
+	compacted := topicCreation("a1").(*kmsg.CreateTopicsRequest)
+	compacted.Topics[0].Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "cleanup.policy", Value: new("compact")}}
+	c.change(compacted)
+	c.change(prefixLimit("a", wire.MaxStoredBytes, 10_000))
+	c.change(prefixLimit("_", wire.MaxStoredBytes, 1))
+	value := make([]byte, 1000)
+	next := func(prefix string, i int) kmsg.Request { return produceOf(prefix, 1, int32(i), value) }
+	if stored := c.fill(alice, next); stored != 10 {
+		t.Fatalf("%d records of 1 kB are stored", stored)
+	}
+	c.expectLog(1, `Produce of "User:alice" is refused: the topics that begin with "a"`)
+	c.restart()
+	fetch := fetchOfT()
+	fetch.Topics[0].Topic = "a"
+	for _, req := range []kmsg.Request{next("a", 9), fetch, produceOf("a1", -1, 0, nil), commitOf("a", "a")} {
+		c.expect(alice, 0, req, nil)
+		c.expect(alice, 0, req, nil)
+	}
+	c.expect(bob, 0, next("b", 0), nil)
+	for _, req := range []kmsg.Request{next("a", 10), produceOf("a", -1, 0, nil), produceOf("a1", -1, 0, value)} {
+		c.expect(alice, 0, req, kerr.PolicyViolation)
+	}
+	c.expect(alice, 0, &kmsg.DeleteRecordsRequest{TimeoutMillis: 5000, Topics: []kmsg.DeleteRecordsRequestTopic{
+		{Topic: "a", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: -1}}},
+	}}, nil)
+	c.runFor(3 * time.Second)
+	c.expect(alice, 0, next("a", 10), nil)
+}
