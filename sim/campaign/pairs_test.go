@@ -35,9 +35,9 @@ func TestTheTableOfPairsHasCountsAndReasons(t *testing.T) {
 		return strings.Fields(lines[row])[slices.Index(strings.Fields(lines[0]), feature)-1]
 	}
 	got := []string{
-		cell("groups", "wipe-logs"), cell("groups", "crash"), cell("groups", "pause"), cell("deletion", "crash"),
+		cell("groups", "wipe-logs"), cell("groups", "crash"), cell("groups", "pause"), cell("rot", "crash"),
 	}
-	isReason := func(line string) bool { return strings.HasPrefix(line, got[3]+" impossible: the checks distinguish") }
+	isReason := func(line string) bool { return strings.HasPrefix(line, got[3]+" impossible: only the campaign") }
 	if !slices.Equal(got[:3], []string{"2", "1", "0"}) || !slices.ContainsFunc(lines, isReason) {
 		t.Errorf("cells %v of\n%s", got, strings.Join(lines, "\n"))
 	}
