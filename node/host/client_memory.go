@@ -1,10 +1,14 @@
 package host
 
 import (
+	"cmp"
+	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 
 	"odradek/node/env"
+	"odradek/node/wire"
 )
 
 // minClientMemory is how much one connection may have in memory before its share is checked.
@@ -20,7 +24,7 @@ const minControllerMemory = 10 << 20
 // started, and responses that the peers have not read. Ranges of files do not count.
 //
 //	a connection has more than is left for all others: no further request is read from it
-//	all together have more than the limit:             the one that has most is closed
+//	all together have more than the limit:             the largest of the client that has most is closed
 type memoryPool struct {
 	users string // for the log
 	limit int64
@@ -50,6 +54,7 @@ func newMemoryPools(clientMemory int64) *memoryPools {
 type connMemory struct {
 	mu         sync.Mutex
 	pool       *memoryPool // nil: nothing is counted, because the connection was dialed or has ended
+	principal  string      // after a login; "": the client is its IP address
 	total      int
 	incomplete int // bytes of requests that have not arrived completely
 }
@@ -115,26 +120,61 @@ func (c *conn) isAboveShare() bool {
 	return used > minClientMemory && used > pool.limit-pool.used.Load()
 }
 
-// closeLargest closes the connection that has most in a pool. Much memory before a login counts as most.
+// setPrincipal notes the client that has logged in.
+func (m *connMemory) setPrincipal(principal string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if principal != wire.Anonymous {
+		m.principal = principal
+	}
+}
+
+// heldMemory is the memory of a connection at one time.
+type heldMemory struct {
+	conn        *conn
+	client      string // its principal, or its IP address
+	bytes       int
+	isLoggingIn bool
+}
+
+// selectLargest returns the largest connection of the client that has most, so that many small connections do not
+// protect a client. Much memory before a login counts as most. all must not be empty.
+func selectLargest(all []heldMemory) heldMemory {
+	byClient := map[string]int{}
+	for _, m := range all {
+		byClient[m.client] += m.bytes
+	}
+	rank := func(m heldMemory) int {
+		if m.isLoggingIn && m.bytes > minClientMemory {
+			return math.MaxInt
+		}
+		return byClient[m.client]
+	}
+	return slices.MaxFunc(all, func(a, b heldMemory) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.bytes, b.bytes))
+	})
+}
+
+// closeLargest closes the connection of a pool that selectLargest returns.
 func (h *host) closeLargest(pool *memoryPool) {
-	var largest *conn
-	most, rank := 0, int64(0)
+	var all []heldMemory
 	h.conns.each(func(c *conn) {
 		c.memory.mu.Lock()
 		defer c.memory.mu.Unlock()
-		own := int64(c.memory.total)
-		if own > minClientMemory && c.isLoggingIn.Load() {
-			own += pool.limit
-		}
-		if c.memory.pool == pool && own > rank {
-			largest, most, rank = c, c.memory.total, own
+		if m := &c.memory; m.pool == pool && m.total > 0 {
+			all = append(all, heldMemory{c, cmp.Or(m.principal, c.ip().String()), m.total, c.isLoggingIn.Load()})
 		}
 	})
-	if largest == nil || pool.used.Load() <= pool.limit || !largest.releaseMemory() {
+	if len(all) == 0 {
+		return
+	}
+	held := selectLargest(all)
+	largest := held.conn
+	if pool.used.Load() <= pool.limit || !largest.releaseMemory() {
 		return
 	}
 	h.memoryLog.printf(env.Warn, "%v: closed: requests and unread responses of %s need more than %d bytes "+
-		"(see queued.max.request.bytes), and this connection has most of them: %d",
-		largest.socket.RemoteAddr(), pool.users, pool.limit, most)
+		"(see queued.max.request.bytes), and %.200s has most of them: %d on this connection",
+		largest.socket.RemoteAddr(), pool.users, pool.limit, held.client, held.bytes)
 	largest.drop()
 }

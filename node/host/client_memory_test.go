@@ -153,3 +153,13 @@ func TestClientsOfBothKindsOfListenerCannotUseTheMemoryOfNodes(t *testing.T) {
 		}
 	}
 }
+
+func TestManySmallConnectionsDoNotProtectTheirClient(t *testing.T) {
+	all := []heldMemory{{client: "User:b", bytes: 1 << 20}, {client: "User:a", bytes: 600_000}}
+	for range 10 {
+		all = append(all, heldMemory{client: "User:a", bytes: 500_000})
+	}
+	if got := selectLargest(all); got != all[1] {
+		t.Errorf("%+v is closed", got)
+	}
+}

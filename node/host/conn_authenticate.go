@@ -39,6 +39,7 @@ func (c *conn) authenticate(l security.Listener, opened env.ConnOpened) error {
 			c.isUnreported = true
 			return fmt.Errorf("TLS handshake: %w", err)
 		}
+		c.memory.setPrincipal(opened.Principal)
 		c.mailbox.put(acceptedConn{conn: c, ConnOpened: opened})
 	}
 	if l.SASL == nil {
@@ -50,6 +51,7 @@ func (c *conn) authenticate(l security.Listener, opened env.ConnOpened) error {
 			return cmp.Or(c.session.Refusal(), err)
 		}
 	}
+	c.memory.setPrincipal(c.session.Principal())
 	return nil
 }
 

@@ -262,7 +262,7 @@ func (j *AppendJob) finishPart(i int, err error) {
 	}
 	j.waits[i].finished = true
 	if code, ok := err.(*kerr.Error); ok && code.Retriable {
-		j.s.refused.add(j.s.Now.Mono, j.request.Parts[i].Key, j.request.Parts[i].Records)
+		j.s.refused.add(j.s.Now.Mono, j.request.Parts[i].Key, j.request.Parts[i].Records, j.request.Client)
 	}
 	j.request.Parts[i].Records, j.waits[i].batch = nil, record.Validated{} // a job stays in queues after its timeout
 	j.results[i].SetError(err)

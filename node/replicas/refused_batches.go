@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"odradek/node/access/limit"
 	"odradek/node/meta"
 	"odradek/node/record"
 	"odradek/node/storage/producers"
@@ -14,7 +15,7 @@ const (
 	// refusalLifetime is how long a batch that was in flight behind a refused one may take to arrive: the default of
 	// request.timeout.ms.
 	refusalLifetime = 30 * time.Second
-	// maxRefusals bounds the refusals of a shard. They cost a client no disk space.
+	// maxRefusals bounds the refusals of a shard. They cost a client no disk space, so a tenant gets only a part.
 	maxRefusals = 10_000
 )
 
@@ -31,6 +32,7 @@ const (
 // transactional batches are not kept, because their transaction cannot commit without them.
 type refusedBatches struct {
 	first   map[refusalKey]refusal // the earliest batch of each producer that has to be sent again
+	usage   limit.Usage            // the number of refusals
 	purgeAt time.Duration          // when add next removes the refusals that have expired
 }
 
@@ -45,6 +47,7 @@ type refusalKey struct {
 type refusal struct {
 	sequence  int32 // of its first record
 	expiresAt time.Duration
+	owner     string
 }
 
 func refusalKeyOf(partition meta.PartitionKey, b record.Batch) refusalKey {
@@ -55,17 +58,30 @@ func refusalKeyOf(partition meta.PartitionKey, b record.Batch) refusalKey {
 func precedes(a, b int32) bool { return a != b && (b-a)&math.MaxInt32 <= math.MaxInt32/2 }
 
 // add records that a batch has failed with an error that its producer retries. The batch may be malformed.
-func (all *refusedBatches) add(now time.Duration, partition meta.PartitionKey, b record.Batch) {
+func (all *refusedBatches) add(now time.Duration, partition meta.PartitionKey, b record.Batch, c limit.Client) {
 	if len(b) < record.HeaderSize || b.Magic() != record.Magic || !b.HasProducerID() || b.IsTransactional() {
 		return
 	}
 	if now >= all.purgeAt {
 		all.purgeAt = now + refusalLifetime
-		maps.DeleteFunc(all.first, func(_ refusalKey, x refusal) bool { return now >= x.expiresAt })
+		all.removeIf(func(_ refusalKey, x refusal) bool { return now >= x.expiresAt })
 	}
-	if len(all.first) < maxRefusals && !all.isOvertakenBy(now, partition, b) {
-		all.first[refusalKeyOf(partition, b)] = refusal{b.BaseSequence(), now + refusalLifetime}
+	if limit.Allows(maxRefusals, &all.usage, c) && !all.isOvertakenBy(now, partition, b) {
+		all.remove(partition, b)
+		all.first[refusalKeyOf(partition, b)] = refusal{b.BaseSequence(), now + refusalLifetime, c.Owner()}
+		all.usage.Add(c.Owner(), 1)
 	}
+}
+
+// removeIf removes the refusals that satisfy a condition.
+func (all *refusedBatches) removeIf(isObsolete func(refusalKey, refusal) bool) {
+	maps.DeleteFunc(all.first, func(key refusalKey, x refusal) bool {
+		if !isObsolete(key, x) {
+			return false
+		}
+		all.usage.Add(x.owner, -1)
+		return true
+	})
 }
 
 // isOvertakenBy reports whether an earlier batch of the same producer has to be sent again.
@@ -90,13 +106,17 @@ func (all *refusedBatches) mayOvertake(
 
 // remove removes the refusal of a producer whose batch was appended.
 func (all *refusedBatches) remove(partition meta.PartitionKey, b record.Batch) {
-	delete(all.first, refusalKeyOf(partition, b))
+	key := refusalKeyOf(partition, b)
+	if x, exists := all.first[key]; exists {
+		all.usage.Add(x.owner, -1)
+		delete(all.first, key)
+	}
 }
 
 // removeObsolete removes the refusals that have expired, and those whose batch is in its log by now. Otherwise they
 // would delay a producer that has sent the batch to another leader, and has then expired.
 func (all *refusedBatches) removeObsolete(now time.Duration, replicas *replicaTable) {
-	maps.DeleteFunc(all.first, func(key refusalKey, x refusal) bool {
+	all.removeIf(func(key refusalKey, x refusal) bool {
 		if r := replicas.byKey[key.partition]; r != nil && r.log != nil {
 			last, ok := r.log.Producers().LastSequence(key.producer, key.epoch)
 			if ok && !precedes(last, x.sequence) {

@@ -77,6 +77,13 @@ func (r Rule) Check(u *Usage, c Client, amount, moved int64) *Refusal {
 	return &Refusal{r.Kind.String(), text}
 }
 
+// Allows reports whether a client may have one more item of a limit that has no setting, and is never exceeded.
+func Allows(size int64, u *Usage, c Client) bool {
+	const percent = 50
+	own := u.Of(c.Owner())
+	return own < Rule{Metadata, size, percent}.Part(c.Owner(), u.Total()-own)
+}
+
 // Refusal is the error of a request that would exceed a limit.
 type Refusal struct {
 	Limit   string // its name
