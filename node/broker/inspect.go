@@ -15,6 +15,9 @@ func (s *shard) InspectChanged(x *replicas.State, look func()) bool {
 	return s.replicas.InspectChanged(x, look)
 }
 
+// ObserveReplicas is called by the simulator after the first step. See replicas.Observer.
+func (s *shard) ObserveReplicas(o replicas.Observer) { s.replicas.SetObserver(o) }
+
 // Time returns the corrected time of the last step, and whether the shard has its replicas yet.
 func (s *shard) Time() (now env.Time, hasStarted bool) { return s.Now, s.config != nil }
 

@@ -27,6 +27,8 @@ type Controller struct {
 	decisions *meta.Controller
 	access    accessRules
 
+	onDecision func(first int64, im *meta.Image) // see ObserveDecisions; may be nil
+
 	dirs         *logdir.Manager
 	log          *metalog.Log
 	active       *active.Controller

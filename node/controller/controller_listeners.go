@@ -19,6 +19,9 @@ func (c *Controller) Replaying(records []meta.Record) *env.Cause {
 
 // Replayed is called when committed records are applied to the image.
 func (c *Controller) Replayed(change message.Change, epoch int32) {
+	if c.onDecision != nil {
+		c.onDecision(change.First, c.node.Image)
+	}
 	c.dirs.Level.Update()
 	c.publisher.publishChange(change)
 	c.lifecycle.loadIfCaughtUp()
@@ -29,6 +32,9 @@ func (c *Controller) Replayed(change message.Change, epoch int32) {
 
 // SnapshotLoaded is called when a snapshot has replaced the image.
 func (c *Controller) SnapshotLoaded(change message.Change) {
+	if c.onDecision != nil {
+		c.onDecision(-1, c.node.Image)
+	}
 	c.dirs.Level.Update()
 	c.publisher.publishChange(change)
 }

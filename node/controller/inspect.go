@@ -10,6 +10,10 @@ import (
 // Image returns the committed metadata. It must not be modified.
 func (c *Controller) Image() *meta.Image { return c.node.Image }
 
+// ObserveDecisions makes the controller call f after each batch of records that it replays, with the offset of the
+// first one. After a snapshot that is -1.
+func (c *Controller) ObserveDecisions(f func(first int64, im *meta.Image)) { c.onDecision = f }
+
 // MetadataLogPath returns the directory of the metadata log that the node uses now.
 func (c *Controller) MetadataLogPath() string {
 	return c.dirs.Set.MetadataDir().Path + "/" + logdir.MetadataLog

@@ -78,6 +78,7 @@ func (f *Follower) NextFetch() (Fetch, bool) {
 		return Fetch{}, false
 	}
 	s, l := &f.local.state, f.local.log
+	f.local.observer.Fetches()
 	f.local.fetchedEpoch = s.LeaderEpoch
 	x := Fetch{
 		Leader:      s.Leader,
@@ -243,7 +244,12 @@ func (f *Follower) appendBatch(now env.Time, x *Fetch, b record.Batch, out *env.
 	if e := b.PartitionLeaderEpoch(); e > x.LeaderEpoch || e < f.local.log.Epochs().EpochAt(f.local.log.End()-1) {
 		return fmt.Errorf("%w: %d", errInvalidEpoch, e)
 	}
-	return f.local.log.AppendFollower(now, b, out)
+	from := f.local.log.End()
+	if err := f.local.log.AppendFollower(now, b, out); err != nil {
+		return err
+	}
+	f.local.observer.Appended(from, b.PartitionLeaderEpoch())
+	return nil
 }
 
 // setLeaderHighWatermark notes the leader's high watermark, and moves the replica's own.

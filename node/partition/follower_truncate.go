@@ -79,6 +79,7 @@ func (f *Follower) truncate(now env.Time, to int64, fully bool, snapshot []byte,
 // startTruncation is truncate without regard to committed records.
 func (f *Follower) startTruncation(now env.Time, to int64, fully bool, snapshot []byte, out *env.Outbox) {
 	f.assertTruncatable(to)
+	f.local.observer.Truncates(to, fully)
 	f.copiedPurgeID = 0
 	f.generation++
 	f.local.truncating, f.leaderHighWatermark = true, -1

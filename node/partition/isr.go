@@ -69,6 +69,7 @@ func (l *Leader) proposeISR(isr []int32, joining int32) {
 	s := &l.local.state
 	proposal := Proposal{LeaderEpoch: s.LeaderEpoch, PartitionEpoch: s.PartitionEpoch, ISR: l.members(isr)}
 	l.assertProposal(proposal.IDs())
+	l.local.observer.Proposes(joining)
 	l.pending = &isrChange{proposal: proposal, joining: joining}
 	l.sendProposal(l.pending)
 }
@@ -113,6 +114,7 @@ func (l *Leader) HandleProposalResponse(now env.Time, a Proposal, err error) {
 	if c == nil || c.proposal.Attempt != a.Attempt {
 		return
 	}
+	l.local.observer.HandlesResponse(err)
 	switch {
 	case err == nil, err == kerr.NewLeaderElected: // accepted; with the latter another replica leads now
 	case !isRefusal(err):

@@ -49,6 +49,7 @@ func (l *Leader) HandleFetch(now env.Time, x FollowerFetchRequest) (FollowerFetc
 		return noFetchResult, err
 	}
 	v, err := l.compareLogs(x.Offset, x.LastEpoch)
+	l.local.observer.ComparedLogs(x.LastEpoch, v)
 	if err != nil || v.Diverged {
 		return v, err
 	}
@@ -57,6 +58,7 @@ func (l *Leader) HandleFetch(now env.Time, x FollowerFetchRequest) (FollowerFetc
 	}
 	l.local.log.SetReplicated()
 	l.startFollowerLag(now)
+	l.local.observer.CountsFetch(x)
 	f.updateFetchState(now.Mono, &x, v.Limit)
 	l.expandISR(f)
 	l.updateHighWatermark(now)

@@ -15,6 +15,7 @@ import (
 type localReplica struct {
 	nodeID        int32 // of this broker
 	owner         Owner
+	observer      Observer
 	state         State
 	log           *storage.Log
 	highWatermark int64
@@ -28,6 +29,7 @@ type localReplica struct {
 
 // setHighWatermark sets the high watermark of the replica and of its log.
 func (r *localReplica) setHighWatermark(offset int64) {
+	r.observer.SetsHighWatermark(offset)
 	r.highWatermark = offset
 	r.log.SetHighWatermark(offset)
 }
@@ -70,7 +72,8 @@ func (r *localReplica) mayBeJoining() bool {
 // fetch from before the loss. The report of the loss brings that about: it always begins a new leader epoch.
 func (r *localReplica) releaseLoss() {
 	s := &r.state
-	if s.Leader != r.nodeID && !s.IsElectable(r.nodeID) && !r.mayBeJoining() {
+	if r.loss.IsPending() && s.Leader != r.nodeID && !s.IsElectable(r.nodeID) && !r.mayBeJoining() {
+		r.observer.ReleasesLoss()
 		r.loss.Release()
 	}
 }

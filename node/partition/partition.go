@@ -24,7 +24,7 @@ type Partition struct {
 // New returns a replica without an owner and a log; SetOwner and Attach give it these.
 func New(nodeID int32) *Partition {
 	noState := State{Leader: -1, LeaderEpoch: -1, PartitionEpoch: -1}
-	p := &Partition{local: localReplica{nodeID: nodeID, state: noState, fetchedEpoch: -1}}
+	p := &Partition{local: localReplica{nodeID: nodeID, observer: noObserver{}, state: noState, fetchedEpoch: -1}}
 	p.leader = Leader{local: &p.local, watchers: &p.watchers}
 	p.follower = Follower{local: &p.local, watchers: &p.watchers, onTruncated: p.resume, refusedEpoch: -1}
 	return p
@@ -62,6 +62,7 @@ func (p *Partition) Attach(now env.Time, l *storage.Log) {
 	p.local.log, p.follower.copiedPurgeID = l, 0
 	p.notifiedStart = l.Start()
 	p.local.highWatermark = max(l.Start(), min(max(l.HighWatermark(), known), l.End()))
+	p.local.observer.Attached()
 	p.local.releaseLoss()
 	p.resume(now)
 }
@@ -147,6 +148,7 @@ func (p *Partition) Apply(now env.Time, s State, out *env.Outbox) {
 	old := p.local.state
 	moved := s.Leader != old.Leader || s.LeaderEpoch != old.LeaderEpoch
 	p.local.state = s
+	p.local.observer.Applied()
 	p.local.needsNewEpoch = p.local.needsNewEpoch && !moved
 	p.local.releaseLoss()
 	p.checkUploaded(now)
@@ -170,6 +172,7 @@ func (p *Partition) CheckEpoch(epoch int32) error { return p.local.checkEpoch(ep
 // LogAdvanced is called, after Attach, when records were written or became durable, when the start of
 // the log has moved, and when a truncation is done.
 func (p *Partition) LogAdvanced(now env.Time, out *env.Outbox) {
+	p.local.observer.Advanced()
 	p.leader.startFollowerLag(now)
 	p.leader.startEpoch()
 	p.updateHighWatermark(now) // before the waiters are called: they may use the high watermark
@@ -194,7 +197,7 @@ func (p *Partition) LogFailed(_ env.Time, err error, _ *env.Outbox) {
 
 // Close ends the replica, because the topic is deleted or the node stops. Waiters get the reason.
 func (p *Partition) Close(reason error) {
-	p.local.failure = reason
+	p.local.failure, p.local.observer = reason, noObserver{}
 	p.FailWaiters(reason)
 }
 

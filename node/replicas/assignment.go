@@ -37,6 +37,9 @@ func (s *Set) applyAssignment(key meta.PartitionKey, deletions *deletions) {
 		return
 	}
 	s.assertNotNeeded(r, t.Partition(key.Index))
+	if o := s.shard.observer; o != nil {
+		o.DeletesReplica(key, t.Partition(key.Index).PartitionEpoch)
+	}
 	done := deletions.begin()
 	s.deleting[key] = true
 	s.deleteReplica(r, kerr.NotLeaderForPartition, 0, func() {
@@ -77,6 +80,9 @@ func (s *Set) addReplica(t *meta.Topic, index int32, before predecessor) {
 			"Delete the topic, or restart this node: its journals then get other names", r.Path())
 	}
 	s.replicas.add(r)
+	if o := s.shard.observer; o != nil {
+		o.AddsReplica(key, r.partition)
+	}
 	r.partition.SetOwner(r, s.shard.staticConfig.Duration(config.ReplicaLagTimeMaxMs))
 	r.partition.Apply(s.Now, r.partitionState(p), s.Out)
 	if before.recoveries > 0 {

@@ -14,6 +14,13 @@ import (
 // sendLossReport reports to the controller that the replica of a partition lacks records. subject is
 // a value of wire.ReplicaLostRequest.Leader. The response is not used: the metadata show the result.
 func (s *shard) sendLossReport(key meta.PartitionKey, subject int32, done func()) {
+	switch {
+	case s.observer == nil || subject == wire.ReopenedLeader:
+	case subject >= 0:
+		s.observer.ReportsLoss(key, subject)
+	default:
+		s.observer.ReportsLoss(key, s.nodeID())
+	}
 	req := &wire.ReplicaLostRequest{TopicID: key.Topic, Partition: key.Index, Leader: subject}
 	s.sendToController(req, func(kmsg.Response) { done() })
 }

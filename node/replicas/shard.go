@@ -25,6 +25,7 @@ type shard struct {
 	incarnation  env.UUID      // id of this process in the broker registration
 	stopping     bool          // no more background work is started
 	brokerLinks  []*brokerLink // all connections to other brokers
+	observer     Observer      // nil: there is none
 
 	reassignedBytes struct{ in, out int64 } // copied for reassignments
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"odradek/models/replication"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/sim/campaign"
@@ -43,6 +44,9 @@ type Checker struct {
 	NewestImage *meta.Image // that any node has replayed
 	version     int64       // of NewestImage when it was checked
 	isFinalized bool        // a node has replayed meta.TestLevel
+
+	decidedEnd int64 // offset after the metadata that the models of replication have
+	brokenRule error // the first violation in one of these models
 }
 
 // topicExists reports whether the partition's topic has not been deleted.
@@ -63,6 +67,7 @@ type processView struct {
 	ends       map[partitionKey]int64 // end offsets of the logs
 	derivedDue map[partitionKey]int64 // end offsets from which on checkDerived is due
 	shards     []*shardView
+	isObserved bool // its machine 0 reports to the models of replication
 }
 
 func newProcessView() processView {
@@ -114,10 +119,17 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 	if x.w.Exempts(exemption.OtherMetadataLog, n.HasOtherLog) {
 		return x.lineage.Stepped(n, m)
 	}
+	if x.brokenRule != nil {
+		return x.brokenRule
+	}
 	s := x.processView(n)
 	var err error
 	switch m := m.(type) {
 	case interface{ Image() *meta.Image }:
+		if !s.isObserved {
+			s.isObserved = true
+			x.observeReplication(n, m)
+		}
 		if im := m.Image(); im.Version() != s.version {
 			was := s.version
 			s.version = im.Version()
@@ -195,6 +207,9 @@ type partitionState struct {
 	original         *OriginalLog // nil: the topic is not compacted
 	wasCleaned       bool         // a replica has a batch that compaction has changed
 	mayLoseCommitted bool         // the guarantees do not cover the partition, see notePremises
+
+	model   *replication.Partition
+	decided meta.Partition // the last metadata that the model has got
 }
 
 // violation returns an error that begins with the name of the violated invariant.
@@ -216,6 +231,7 @@ func (x *Checker) partition(k partitionKey, topic string) *partitionState {
 			readTo:       map[segmentID]readPosition{},
 			comparedTo:   map[segmentID]readPosition{},
 		}
+		p.model = x.newModel(p)
 		x.partitions[k] = p
 		x.flagReusedName(p)
 		x.inOrder = append(x.inOrder, p)

@@ -78,6 +78,7 @@ func (x *Checker) shardView(n *world.Node, m replicaShard) *shardView {
 	}
 	l := &shardView{checker: x, node: n, process: s, shard: m, views: map[partitionKey]*seenReplica{}}
 	l.check = l.checkBuffer
+	x.observeReplication(n, m)
 	s.shards = append(s.shards, l)
 	return l
 }
