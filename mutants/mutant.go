@@ -35,6 +35,7 @@ type mutant struct {
 	isSimulated    bool
 	simulatorFlags []string
 	seed           string
+	rule           string
 	tests          []test
 	testOutput     string
 }
@@ -90,7 +91,7 @@ func loadMutant(name string) (*mutant, error) {
 	return m, nil
 }
 
-var headerFields = []string{"Source", "Simulator", "Seed", "Simulator-Misses", "Test", "Test-Output"}
+var headerFields = []string{"Source", "Simulator", "Seed", "Rule", "Simulator-Misses", "Test", "Test-Output"}
 
 func (m *mutant) parseHeader(header string) error {
 	_, text, _ := strings.Cut(header, "\n\n")
@@ -105,6 +106,7 @@ func (m *mutant) parseHeader(header string) error {
 	}
 	flags := fields.Get("Simulator")
 	m.isSimulated, m.seed, m.testOutput = flags != "", fields.Get("Seed"), fields.Get("Test-Output")
+	m.rule = fields.Get("Rule")
 	if flags != "default" {
 		m.simulatorFlags = strings.Fields(flags)
 	}

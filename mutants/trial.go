@@ -60,7 +60,7 @@ type failedSeed struct {
 // simulate searches for a run that fails with the mutant and passes without it, and describes its failure.
 func (t *trials) simulate(ctx context.Context, m *mutant) (string, error) {
 	flags := slices.Concat(m.simulatorFlags, []string{"-seed=" + m.seed, "-seeds=" + strconv.Itoa(t.seeds)})
-	output, err := t.runMutated(ctx, simulator, m, flags)
+	output, err := t.runMutated(ctx, simulator, m, append(flags, "-rule="+m.rule))
 	if err != nil {
 		return "", fmt.Errorf("%w\n%s", err, output)
 	}

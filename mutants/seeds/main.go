@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strconv"
 
 	"odradek/faults"
@@ -30,6 +31,7 @@ type options struct {
 	first  []uint64 // seeds that are run before the others
 	seeds  uint64
 	guided bool
+	rule   string // other failures are ignored; "": none is
 }
 
 func main() {
@@ -46,6 +48,7 @@ func main() {
 func parseFlags() *options {
 	o := &options{run: sim.RunOptions{New: production.New}}
 	flag.Uint64Var(&o.seeds, "seeds", 0, "run the seeds below this one")
+	flag.StringVar(&o.rule, "rule", "", "ignore failures that do not have this name")
 	flag.Func("seed", "run this seed first, unless it is empty", func(text string) error {
 		if text == "" {
 			return nil
@@ -94,7 +97,7 @@ func (o *options) findFailure() *failure {
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {
-		if v := sim.Run(seed, o.run); v.Outcome != sim.Passed {
+		if v := sim.Run(seed, o.run); o.isWanted(v) {
 			text := strconv.FormatUint(seed, 10)
 			return &failure{text, v.Finding(), []string{"-seed", text}}
 		}
@@ -102,10 +105,15 @@ func (o *options) findFailure() *failure {
 	return nil
 }
 
+// isWanted reports whether a run has failed in the way that is searched for.
+func (o *options) isWanted(v sim.Verdict) bool {
+	return v.Outcome != sim.Passed && (o.rule == "" || slices.Contains(v.FailureNames(), o.rule))
+}
+
 func (o *options) searchGuided() *failure {
 	guided := search.NewGuided(0, o.run)
 	for range o.seeds {
-		if v := guided.Run(); v.Outcome != sim.Passed {
+		if v := guided.Run(); o.isWanted(v) {
 			flags := []string{"-seed", fmt.Sprint(v.Seed), "-params", v.Params.String(), "-plan", v.Plan.OneLine()}
 			return &failure{"", v.Finding(), flags}
 		}
