@@ -107,6 +107,14 @@ func (l *Leader) startFollowerLag(now env.Time) {
 	l.lastWritten = written
 }
 
+// forgetUnwritten is called when a write has failed. A follower may have the records that were not written, from an
+// earlier leader. Their offsets are given to other records now, which it has not acknowledged.
+func (l *Leader) forgetUnwritten() {
+	for _, f := range l.followers {
+		f.durableEnd = min(f.durableEnd, l.local.log.Written())
+	}
+}
+
 // updateHighWatermark raises the high watermark to the smallest durable end in the maximal ISR (KIP-497). It
 // does not move while the committed ISR is smaller than min.insync.replicas (KIP-966).
 func (l *Leader) updateHighWatermark(now env.Time) {

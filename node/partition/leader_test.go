@@ -313,6 +313,31 @@ func TestFullDiskKeepsRecordsThatFollowersMayHave(t *testing.T) {
 	}
 }
 
+// A replica is elected before it has written the last records of the old leader, which its follower has.
+func TestAFullDiskVoidsTheAcknowledgementsOfUnwrittenRecords(t *testing.T) {
+	l := newLeader(t, 1, 2)
+	l.produce()
+	l.apply(func(s *partition.State) { s.Leader, s.LeaderEpoch = 3, 6 })
+	last := newBatch(t, -1)
+	last.Assign(2, 6)
+	x, _ := l.p.Follower().NextFetch()
+	if err := l.p.Follower().HandleResponse(l.now, x, partition.Response{Records: last.Batch}, l.out); err != nil {
+		t.Fatal(err)
+	}
+	l.apply(func(s *partition.State) { s.Leader, s.LeaderEpoch = 1, 7 })
+	if v, err := l.followerFetch(2, 4); err != nil || v.Diverged {
+		t.Fatal(v, err)
+	}
+	l.disk.SetFull(true)
+	l.runDisk()
+	l.disk.SetFull(false)
+	l.produce()
+	if end := l.p.Log().Durable(); end != 4 {
+		t.Fatalf("the log ends at %d", end)
+	}
+	l.wantHighWatermark(2)
+}
+
 func TestDescribeShowsWhereEveryReplicaIs(t *testing.T) {
 	l := newLeader(t, 1)
 	l.produce()

@@ -192,6 +192,7 @@ func (p *Partition) LogFailed(_ env.Time, err error, _ *env.Outbox) {
 	if p.local.log.StopError() != nil {
 		p.local.failure = err
 	}
+	p.leader.forgetUnwritten()
 	p.FailWaiters(kerr.KafkaStorageError)
 }
 
