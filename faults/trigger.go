@@ -17,10 +17,11 @@ const (
 	ChangeLeaders           // the broker is fenced for a moment: its partitions and coordinators get new leader epochs
 	ChangeTopic             // a topic is deleted and created again
 	ChangeController        // the node is cut off from the others, which elect another controller if they must
+	ChangeFollower          // a broker restarts: one that is missing in an ISR of the node, or else the node itself
 	changes
 )
 
-var changeNames = [changes]string{"alone", "leaders", "topic", "controller"}
+var changeNames = [changes]string{"alone", "leaders", "topic", "controller", "follower"}
 
 func (c Change) String() string { return changeNames[c] }
 

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -67,6 +68,26 @@ func (c *Changer) sendHeartbeat(b meta.Broker, wantFence bool) {
 		conn = c.w.DialAs(from, voter, func([]byte) { conn.Close() }, func() {})
 		conn.Send(wire.AppendRequest(nil, 1, wire.NodeClientID, req))
 	}
+}
+
+// FollowerOutsideISR returns a running node that is missing in the ISR of a partition of a leader, or nil.
+func (c *Changer) FollowerOutsideISR(leader *world.Node) *world.Node {
+	im := c.w.NewestImage()
+	if im == nil {
+		return nil
+	}
+	for t := range im.Topics() {
+		for _, p := range t.Partitions {
+			for _, n := range c.w.Nodes() {
+				id := int32(n.Index()) + 1
+				isMissing := slices.Contains(p.Replicas, id) && !slices.Contains(p.ISR, id)
+				if int(p.Leader) == leader.Index()+1 && isMissing && n.Up() {
+					return n
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // ElectPreferred requests the election of all preferred leaders. The response is ignored.

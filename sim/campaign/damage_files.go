@@ -79,12 +79,12 @@ func fileDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 }
 
 // drawDamage draws a damage of files. One in four removes records under a running process, which has to set the
-// partition aside. Among all kinds, actions and targets that would be rare.
+// partition aside, and one in four during a restart. Among all kinds, actions and targets that would be rare.
 func drawDamage(rng *rand.Rand, b faults.Budget) faults.Fault {
-	if rng.IntN(4) > 0 {
+	if rng.IntN(2) == 0 {
 		return b.DrawKind(rng, damageKind(rng))
 	}
-	f := b.DrawKind(rng, faults.FileDamage)
+	f := b.DrawKind(rng, world.OneOf(rng, faults.FileDamage, faults.CrashDamage))
 	f.File = faults.Damage{
 		Action: world.OneOf(rng, faults.Delete, faults.Empty),
 		Target: world.OneOf(rng, faults.Segment, faults.Segments, faults.PartitionDir),

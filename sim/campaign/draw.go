@@ -135,6 +135,9 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 		plan = append(plan, drawCleanerFaults(env.RandStream(seed, 0, "faults of the cleaner"), k)...)
 		plan = append(plan, drawMarkerFaults(env.RandStream(seed, 0, "faults at markers"), k)...)
 	}
+	if k.Faults && k.Campaign.AllowsMoreFaults() && k.Losses.HealthyNode == 0 && k.Cluster.Replicas > 1 {
+		plan = append(plan, drawSlowJoins(env.RandStream(seed, 0, "slow joins"), k)...)
+	}
 	if k.Faults && !k.Campaign.ExceedsGuarantees() {
 		plan = append(plan, drawAcksAndStalls(env.RandStream(seed, 0, "acknowledgements and stalls"), k)...)
 		plan = append(plan, drawShareFaults(env.RandStream(seed, 0, "faults of share groups"), k)...)

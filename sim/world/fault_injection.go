@@ -144,6 +144,7 @@ func (n *Node) injectFault(f faults.Fault) {
 		n.startAfter(truncationDowntime)
 	case faults.FileDamage, faults.CrashDamage, faults.StopDamage:
 		n.injectFileDamage(f)
+		n.Trigger(DamageTrigger)
 	case faults.Pause:
 		if p := n.process; p != nil {
 			p.pauses++

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strconv"
@@ -14,12 +15,14 @@ import (
 // A stall delays one asynchronous operation while the cluster changes, so that its result is stale when it arrives:
 //
 //	trigger --> the operation waits, and all that must follow it ------------------> it continues
-//	        `-> the node's partitions get new leaders, or a topic is created again
+//	        `-> the node's partitions get new leaders, a follower restarts, or a topic is created again
 
 // Changer changes a cluster by requests, which a World does not send.
 type Changer interface {
 	// Fence lets the controller fence a broker for a time, as if its session had expired.
 	Fence(*Node, time.Duration)
+	// FollowerOutsideISR returns a node that is missing in the ISR of a partition that this one leads, or nil.
+	FollowerOutsideISR(leader *Node) *Node
 	// ElectPreferred elects the preferred leaders of all partitions.
 	ElectPreferred()
 	// CanRecreate reports whether a topic may be deleted and created again.
@@ -61,7 +64,7 @@ func (n *Node) stall(f faults.Fault, op operation) {
 		w.afterStall(length, n.process.holdMessages(*op.machines))
 	default:
 		w.afterStall(length, op.pipe.hold())
-		if op.pipe.to != faults.Clients && w.Rand.IntN(2) == 0 {
+		if op.pipe.to != faults.Clients && f.Change != faults.ChangeFollower && w.Rand.IntN(2) == 0 {
 			n = w.nodes[op.pipe.to] // a request and a response may be stale because of either side
 		}
 	}
@@ -71,6 +74,9 @@ func (n *Node) stall(f faults.Fault, op operation) {
 	case w.Changer == nil:
 	case f.Change == faults.ChangeTopic:
 		w.Changer.Recreate(op.topic)
+	case f.Change == faults.ChangeFollower:
+		follower := cmp.Or(w.Changer.FollowerOutsideISR(n), n)
+		w.afterUnlessHealed(0, follower.Restart)
 	case f.Change == faults.ChangeLeaders:
 		w.Changer.Fence(n, min(length/4, maxFenceTime))
 		if w.Rand.IntN(2) == 0 { // the node may lead again, in a later epoch

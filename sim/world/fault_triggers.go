@@ -20,6 +20,7 @@ import (
 //	roll                  a segment is created or written while another one of its log is being synced
 //	revoke                the node, as coordinator, requests a group member to give up partitions
 //	marker                a transaction marker is written to a segment
+//	damage                another fault has damaged files of the node
 //	request:EndTxn        a request has arrived, see readRequest
 //	ack:EndTxn            the response to it was sent, and has no error
 //	send:AlterPartition   a request was sent to another node; in replication some are acknowledgements
@@ -29,6 +30,7 @@ const (
 	RevokeTrigger = "revoke"
 	MarkerTrigger = "marker"
 	YieldTrigger  = "yield"
+	DamageTrigger = "damage"
 
 	RequestTrigger = "request:"
 	AckTrigger     = "ack:"

@@ -1,10 +1,12 @@
 package admin
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/meta"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
@@ -17,8 +19,12 @@ import (
 // cancelled, before the previous one is complete. The responses are ignored.
 func (a *Workload) reassign(s *client.Script) {
 	rng := a.World.Rand
+	if req := a.requestInTransition(); req != nil && rng.IntN(2) == 0 {
+		_, _ = s.Call(a.Client, a.RandomNode(), req)
+		return
+	}
 	if !a.params.KeepMinISR && rng.IntN(4) == 0 {
-		_, _ = s.Call(a.Client, a.RandomNode(), a.minISRRequest())
+		_, _ = s.Call(a.Client, a.RandomNode(), a.minISRRequest(world.OneOf(rng, a.TopicNames...)))
 		return
 	}
 	if a.params.Throttles && !a.params.KeepMinISR && !a.throttle.isSet && rng.IntN(4) == 0 {
@@ -41,14 +47,34 @@ func (a *Workload) reassign(s *client.Script) {
 	}
 }
 
-// minISRRequest returns a request that sets min.insync.replicas of a random topic.
-func (a *Workload) minISRRequest() kmsg.Request {
+// requestInTransition returns a request for a partition whose state is short-lived, or nil. It cancels a reassignment
+// that has brought a new replica into the ISR, or changes min.insync.replicas while there is an ELR.
+func (a *Workload) requestInTransition() kmsg.Request {
+	im := a.World.NewestImage()
+	if im == nil {
+		return nil
+	}
+	for _, t := range a.partitions {
+		p := im.Partition(meta.PartitionKey{Topic: t.TopicID, Index: t.Index})
+		switch {
+		case p == nil:
+		case slices.ContainsFunc(p.Adding, func(id int32) bool { return slices.Contains(p.ISR, id) }):
+			return kafka.ReassignmentOf(t, nil)
+		case len(p.ELR) > 0 && !a.params.KeepMinISR:
+			return a.minISRRequest(t.Topic)
+		}
+	}
+	return nil
+}
+
+// minISRRequest returns a request that sets min.insync.replicas of a topic.
+func (a *Workload) minISRRequest(topic string) kmsg.Request {
 	rng := a.World.Rand
 	value := strconv.Itoa(1 + rng.IntN(int(a.Conditions.Cluster.Replicas)))
 	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	req.Version = a.RandomVersion(req, 0)
 	r := kmsg.NewIncrementalAlterConfigsRequestResource()
-	r.ResourceType, r.ResourceName = kmsg.ConfigResourceTypeTopic, a.TopicNames[rng.IntN(len(a.TopicNames))]
+	r.ResourceType, r.ResourceName = kmsg.ConfigResourceTypeTopic, topic
 	c := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
 	c.Name, c.Op, c.Value = "min.insync.replicas", kmsg.IncrementalAlterConfigOpSet, &value
 	r.Configs = append(r.Configs, c)

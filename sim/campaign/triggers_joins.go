@@ -1,0 +1,43 @@
+package campaign
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"odradek/faults"
+	"odradek/sim/world"
+)
+
+// A follower usually joins the ISR within a millisecond, so faults at random times miss that. These prolong it:
+//
+//	the follower is fenced -> it catches up -> the leader's AlterPartition is stalled ---------> the controller decides
+//	                                           meanwhile the follower restarts, or leaders change
+
+// drawSlowJoins draws joins that take long, and a fetch that outlasts its process, in half of the runs. It also fences
+// some nodes when their files are damaged, so that they notice the damage outside of the ISR.
+func drawSlowJoins(rng *rand.Rand, k Params) (plan faults.Plan) {
+	randomTime := func() time.Duration { return world.RandomBelow(rng, k.Workload.Length*3/4) }
+	stall := func(at time.Duration, request string, change faults.Change) {
+		f := faults.Fault{Kind: faults.Stall, On: faults.AnyNode, Trigger: world.SendTrigger + request, Change: change}
+		f.Until = 300*time.Millisecond + world.RandomBelow(rng, 1200*time.Millisecond)
+		plan = append(plan, f.Later(at))
+	}
+	if k.Losses.DamagedFiles {
+		for range 2 {
+			plan = append(plan, faults.Fault{
+				Kind: faults.Fence, On: faults.AnyNode, At: randomTime(), Trigger: world.DamageTrigger,
+				Delay: time.Second,
+			})
+		}
+	}
+	if rng.IntN(2) == 0 {
+		return plan
+	}
+	for _, change := range []faults.Change{faults.ChangeFollower, faults.ChangeFollower, faults.ChangeLeaders} {
+		node, at := rng.IntN(k.Cluster.Brokers), randomTime()
+		plan = append(plan, faults.Fault{Kind: faults.Fence, On: node, At: at, Delay: 10 * time.Millisecond})
+		stall(at, "AlterPartition", change)
+	}
+	stall(randomTime(), world.ReplicaFetch, faults.ChangeFollower)
+	return plan
+}
