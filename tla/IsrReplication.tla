@@ -31,6 +31,11 @@
 (***********************************************************************************)
 EXTENDS Integers, Sequences, FiniteSets
 
+\* The comments that begin with "rule" have the names of proof/replication_model.ivy. These rules
+\* are about what this specification leaves out:
+\* no rule delete_only_committed, restart_only_before_leader_start
+\* no rule remove_only_unassigned, removal_ends_epoch, cancel_keeps_min_isr, new_min_isr_clears_elr
+
 CONSTANTS
   Replicas,          \* model values
   Nil,               \* no replica, no value
@@ -86,9 +91,11 @@ View(r) == metalog[applied[r]]              \* state known to replica r, which m
 Enough(isr) == Cardinality(isr) >= Min({MinISR, Cardinality(Replicas)}) \* enough members to commit
 
 Able(r) == r \in up /\ storage[r] # "cut"   \* up, and its log is not known to lack synced records
+\* rule lost_replica_does_not_lead
 Leads(r) == Able(r) /\ View(r).leader = r
 Follows(r) == Able(r) /\ View(r).leader \notin {r, Nil}
 \* A follower fetches only when all its records are durable.
+\* rule sync_before_fetch
 Asks(r) == Follows(r) /\ (durable[r] = Len(log[r]) \/ "A35" \in Bugs)
 MayFetch(r) == Asks(r) /\ led[View(r).leaderEpoch] # Nil \* its leader has started the epoch
 Leading(r) == led[View(r).leaderEpoch]      \* state of the leader that r follows
@@ -108,10 +115,12 @@ LastEpoch(l) == IF l = <<>> THEN -1 ELSE Epoch(l[Len(l)])
 Claim(l) == [end |-> Len(l), last |-> LastEpoch(l)]
 Fits(c, l, e) == c.last # -1 => LET x == EndOffset(l, e, c.last) IN x.epoch = c.last /\ x.end >= c.end
 Agrees(r) == Fits(Claim(log[r]), Leading(r).log, View(r).leaderEpoch)
+\* rule leader_names_end_of_epoch
 Compared(r) == EndOffset(Leading(r).log, View(r).leaderEpoch, LastEpoch(log[r]))
 
 \* Whether m may have acknowledged n records to l. A joining replica counts only with its
 \* current process (KAFKA-15221: acknowledgements from before a loss of storage are void).
+\* rule no_fetch_from_before_restart
 Told(l, m, n) == \E b \in BrokerEpochs : LET c == acks[m][View(l).leaderEpoch][b] IN
   c # Nil /\ c.end >= n /\ (m \in Joins(pending[l]) => b >= pending[l].at \/ "A33" \in Bugs)
 
@@ -151,6 +160,7 @@ Noted ==
         IF led'[e] = Nil \/ (led[e] # Nil /\ told = acks[r][e] /\ ~joins)
         THEN told
         ELSE [b \in BrokerEpochs |->
+               \* rule count_only_if_logs_agree
                IF told[b] = Nil \/ ~Fits(told[b], led'[e].log, e) \/ (joins /\ b < brokerEpoch[r]) THEN Nil ELSE told[b]]
   IN acks' = [r \in Replicas |->
        LET asks == IF Asks(r)' THEN View(r)'.leaderEpoch ELSE -1 IN
@@ -165,7 +175,7 @@ Noted ==
 
 Write(l, v) ==
   /\ Leads(l)
-  /\ log' = [log EXCEPT ![l] = Append(@, <<View(l).leaderEpoch, v>>)]
+  /\ log' = [log EXCEPT ![l] = Append(@, <<View(l).leaderEpoch, v>>)] \* rule record_has_leader_epoch
   /\ led' = [led EXCEPT ![View(l).leaderEpoch].log = log'[l]]
   /\ spent' = [spent EXCEPT !.records = @ + 1]
   /\ UNCHANGED <<durable, storage, processes, controller, published, spared>>
@@ -183,11 +193,11 @@ Raise(l, n) ==
 
 \* The high watermark of a leader is the minimum that all members of the maximal ISR have
 \* acknowledged. It does not advance while the committed ISR is too small.
-Counted(l) == IF "KIP-497" \in Bugs THEN View(l).isr ELSE MaximalISR(l)
+Counted(l) == IF "KIP-497" \in Bugs THEN View(l).isr ELSE MaximalISR(l) \* rule maximal_isr
 MayCommit(l) == Enough(IF "A32" \in Bugs THEN MaximalISR(l) ELSE View(l).isr) \/ "A8" \in Bugs
 AdvanceHW(l, n) ==
-  /\ Leads(l) /\ MayCommit(l)
-  /\ ~ \E m \in Counted(l) \ {l} : ~Told(l, m, n)
+  /\ Leads(l) /\ MayCommit(l) \* rule may_commit
+  /\ ~ \E m \in Counted(l) \ {l} : ~Told(l, m, n) \* rule whole_isr_acknowledges
   /\ Raise(l, n)
 
 \* A follower appends records up to n.
@@ -195,7 +205,7 @@ Take(f, records) ==
   /\ log' = [log EXCEPT ![f] = @ \o records]
   /\ UNCHANGED <<durable, storage, processes, controller, led, published, spared, spent>>
 Fetch(f, n) ==
-  /\ MayFetch(f) /\ Agrees(f)
+  /\ MayFetch(f) /\ Agrees(f) \* rule append_only_if_logs_agree
   /\ Take(f, SubSeq(Leading(f).log, Len(log[f]) + 1, n))
 
 \* It truncates the part that its leader does not have, as far as one comparison of epochs
@@ -210,14 +220,14 @@ Truncate(f) ==
   /\ MayFetch(f) /\ ~Agrees(f)
   /\ IF "A2" \in Bugs \* continues at the returned end offset without another comparison
      THEN LET n == Min({Compared(f).end, Len(log[f])}) IN Cut(f, n, SubSeq(Leading(f).log, n + 1, Len(Leading(f).log)))
-     ELSE Cut(f, CutAt(f), <<>>)
+     ELSE Cut(f, CutAt(f), <<>>) \* rule truncate_by_epoch
 
 \* It learns the high watermark with the records, and as they become durable.
 Learn(f, n) ==
   /\ hw' = [hw EXCEPT ![f] = n]
   /\ UNCHANGED <<disks, up, applied, pending, controller, led, published, spared, spent>>
 LearnHW(f, n) ==
-  /\ Follows(f) /\ led[View(f).leaderEpoch] # Nil /\ Agrees(f)
+  /\ Follows(f) /\ led[View(f).leaderEpoch] # Nil /\ Agrees(f) \* rule learn_only_if_logs_agree
   /\ n <= Leading(f).hw
   /\ Learn(f, n)
 
@@ -235,8 +245,9 @@ Staying(isr) == [isr |-> isr, joins |-> Nil, at |-> 0]
 
 Expand(l, f, b) ==
   LET e == View(l).leaderEpoch IN
-  /\ Leads(l) /\ pending[l] = Nil
+  /\ Leads(l) /\ pending[l] = Nil \* rule one_change_at_a_time
   /\ f \notin View(l).isr
+  \* rule joiner_has_high_watermark, joiner_has_start_of_epoch
   /\ acks[f][e][b] # Nil /\ acks[f][e][b].end >= Max({hw[l], led[e].start})
   /\ Propose(l, Joining(l, f, b))
 
@@ -264,10 +275,11 @@ Forget(l) ==
   /\ UNCHANGED <<disks, up, hw, applied, metalog, active, brokerEpoch, led, published, spared, spent>>
 Drop(l) ==
   /\ Leads(l) /\ pending[l] # Nil
-  /\ ~Done(l) \/ "A30" \in Bugs
+  /\ ~Done(l) \/ "A30" \in Bugs \* rule timeout_is_no_rejection
   /\ Forget(l)
 
-\* A replica in neither ISR nor ELR does not need to report a loss.
+\* A replica in neither ISR nor ELR follows again without waiting for its report.
+\* rule lost_storage_leaves_isr_and_elr
 Excused(r, p) == IF storage[r] = "cut" /\ r \notin p.isr \cup p.elr THEN [storage EXCEPT ![r] = "refilling"] ELSE storage
 
 \* A replica applies the next metadata record, which resolves a pending change. A new leader
@@ -293,9 +305,11 @@ Apply(r) ==
 \* The ISR and ELR that result from the requested ISR want, according to KIP-966. Below
 \* min.insync.replicas nothing is committed, so a replica that leaves the ISR remains eligible.
 \* Otherwise the ELR is empty.
+\* rule no_elr_beside_large_isr
 Limit(isr, elr) == IF Enough(isr) /\ "A8" \notin Bugs THEN {} ELSE elr
 Shapes(p, want, lost, ready, anew, elect) ==
   LET isr == want \ lost
+      \* rule members_come_from_members, leavers_stay_eligible
       elr == Limit(isr, ((p.elr \cup p.isr) \ lost) \ isr)
       able == (IF isr = {} THEN elr ELSE isr) \cap ready
       next == IF able = {} THEN {Nil}
@@ -303,7 +317,7 @@ Shapes(p, want, lost, ready, anew, elect) ==
               ELSE able
   IN {[leader |-> l,
        leaderEpoch |-> IF l # p.leader \/ anew THEN p.leaderEpoch + 1 ELSE p.leaderEpoch,
-       isr |-> IF l \in isr \cup {Nil} THEN isr ELSE {l},
+       isr |-> IF l \in isr \cup {Nil} THEN isr ELSE {l}, \* rule leader_is_in_isr
        elr |-> IF l \in isr \cup {Nil} THEN elr ELSE Limit({l}, elr \ {l}),
        last |-> IF l # Nil THEN Nil ELSE IF isr = {} /\ p.leader # Nil THEN p.leader ELSE p.last] : l \in next}
 
@@ -313,7 +327,7 @@ Commits(p) ==
   /\ p.leaderEpoch <= MaxLeaderEpoch
   /\ spared = Nil \/ spared \in p.isr \cup p.elr \* a premise of T3
   /\ metalog' = Append(metalog, p)
-  /\ asked' = {}
+  /\ asked' = {} \* rule request_has_partition_epoch
 
 \* The partition's leader, ISR and ELR follow changes of the brokers.
 Sweeps(ready, lost, anew) ==
@@ -342,18 +356,21 @@ Register(r) ==
   /\ up' = up \cup {r}
   /\ active' = active \ {r}
   /\ brokerEpoch' = [brokerEpoch EXCEPT ![r] = @ + 1]
-  /\ Sweeps(active', IF lost THEN {r} ELSE {}, Part.leader = r)
+  /\ Sweeps(active', IF lost THEN {r} ELSE {}, Part.leader = r) \* rule restart_ends_epoch
   /\ storage' = IF lost THEN [storage EXCEPT ![r] = "refilling"] ELSE Excused(r, metalog'[Len(metalog')])
   /\ applied' = [applied EXCEPT ![r] = Len(metalog')]
   /\ UNCHANGED <<log, durable, hw, pending, led, published, spared, spent>>
 
-\* A replica reports that its log lacks synced records. It has done nothing else since its
-\* start.
+\* A replica reports that its log lacks synced records. A member of ISR or ELR has done nothing
+\* else since its start. The report of another replica only begins a new leader epoch, and may
+\* arrive when that replica follows again.
 ReportLoss(r) ==
-  /\ r \in up /\ storage[r] = "cut"
-  /\ Sweeps(active, {r}, TRUE)
-  /\ storage' = [storage EXCEPT ![r] = "refilling"]
-  /\ applied' = [applied EXCEPT ![r] = Len(metalog')]
+  /\ r \in up /\ "cut" \in Losses /\ storage[r] \in {"cut", "refilling"}
+  /\ Sweeps(active, {r}, TRUE) \* rule no_fetch_from_before_loss
+  /\ IF r \in Part.isr \cup Part.elr
+     THEN /\ storage' = [storage EXCEPT ![r] = "refilling"]
+          /\ applied' = [applied EXCEPT ![r] = Len(metalog')]
+     ELSE UNCHANGED <<storage, applied>>
   /\ UNCHANGED <<log, durable, up, hw, pending, active, brokerEpoch, led, published, spared, spent>>
 
 \* The leader moves to another eligible replica: preferred election, or on request.
@@ -366,7 +383,7 @@ Elect ==
 Whole(isr, kept) == isr = Replicas /\ \A r \in Replicas : kept[r] = "kept"
 Admissible(change) ==
   /\ change.isr \subseteq active \/ "A11" \in Bugs
-  /\ \A f \in Joins(change) : change.at = brokerEpoch[f] \/ "A10" \in Bugs
+  /\ \A f \in Joins(change) : change.at = brokerEpoch[f] \/ "A10" \in Bugs \* rule broker_epoch_is_checked
 Grant(change) ==
   /\ \E p \in Shapes(Part, change.isr, {}, active, FALSE, FALSE) : Commits(p)
   /\ storage' = [r \in Replicas |-> IF r \in Joins(change) /\ storage[r] = "refilling" THEN "kept" ELSE storage[r]]
@@ -420,7 +437,7 @@ Step ==
   \/ \E r \in Replicas :
        \/ spent.records < MaxRecords /\ Write(r, spent.records + 1)
        \/ durable[r] < Len(log[r]) /\ Sync(r, Len(log[r]))
-       \/ \E n \in hw[r] + 1 .. durable[r] : AdvanceHW(r, n) \/ LearnHW(r, n)
+       \/ \E n \in hw[r] + 1 .. durable[r] : AdvanceHW(r, n) \/ LearnHW(r, n) \* rule leader_syncs_before_commit
        \/ MayFetch(r) /\ \E n \in Len(log[r]) + 1 .. Len(Leading(r).log) : Fetch(r, n)
        \/ Truncate(r)
        \/ \E f \in Replicas \ {r}, b \in BrokerEpochs : Expand(r, f, b)

@@ -98,6 +98,9 @@ func (p *partitionTrace) finishDecision(l *line) {
 				p.upChange())
 		case "ReportLoss":
 			x.reportsLoss = false
+			if a.n == 0 {
+				continue // it was in neither ISR nor ELR, and replays the decision like any other
+			}
 			x.registeredAt, x.applied = p.epoch, p.epoch
 			l.after = append(l.after, change{name: "applied", replica: a.replica, n: int64(p.metalogIndex[x.applied])})
 		}
@@ -158,8 +161,12 @@ func (p *partitionTrace) addFencing(r *Recorder, l *line, was map[int32]brokerSt
 // registered, fenced or unfenced.
 func (p *partitionTrace) actionOf(next Entry) act {
 	for at, x := range p.replicas {
-		if x.reportsLoss && next.LeaderEpoch > p.lastEntry.LeaderEpoch && !slices.Contains(next.ISR, at+1) &&
-			!slices.Contains(next.ELR, at+1) {
+		isMember := func(e Entry) bool { return slices.Contains(e.ISR, at+1) || slices.Contains(e.ELR, at+1) }
+		switch {
+		case next.LeaderEpoch == p.lastEntry.LeaderEpoch || isMember(next):
+		case x.reportsLoss && isMember(p.lastEntry):
+			return act{name: "ReportLoss", replica: at + 1, n: 1}
+		case x.hasReportedLoss && next.Leader == p.lastEntry.Leader:
 			return act{name: "ReportLoss", replica: at + 1}
 		}
 	}

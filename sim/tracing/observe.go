@@ -25,7 +25,7 @@ func (p *partitionTrace) observe(now time.Duration, n *world.Node, s *replicas.S
 		p.logOpened(n, x, s)
 	}
 	x.readWritten(p, n, s.Written)
-	x.reportsLoss = s.LostStorage
+	x.reportsLoss, x.hasReportedLoss = s.LostStorage, x.hasReportedLoss || s.LostStorage
 	if !x.up { // the process is not registered: the replica does nothing, but its log may be opened
 		if s.Loaded {
 			x.highWatermark, x.end, x.durable = s.HighWatermark, s.End, s.AckLimit

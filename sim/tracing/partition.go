@@ -28,23 +28,24 @@ type partitionTrace struct {
 
 // replica is the last known state of a replica.
 type replica struct {
-	up            bool  // its process runs and is registered
-	registeredAt  int32 // partition epoch at the registration; the replica does nothing before it has applied it
-	applied       int32
-	loaded        bool
-	end           int64
-	durable       int64
-	highWatermark int64
-	proposing     bool
-	joining       int32
-	proposedISR   []int32  // the ISR of the proposed change
-	reportsLoss   bool     // synced records are missing, and the controller does not know it yet
-	beingWiped    bool     // a fault is about to destroy its storage
-	storageLost   bool     // its storage was lost and no process has registered since
-	lastOwner     env.UUID // incarnation of the last process that may have used the lost storage
-	reopened      *reopenedLog
-	spans         []*span // not on disk yet
-	readPosition  filePosition
+	up              bool  // its process runs and is registered
+	registeredAt    int32 // partition epoch at the registration; the replica does nothing before it has applied it
+	applied         int32
+	loaded          bool
+	end             int64
+	durable         int64
+	highWatermark   int64
+	proposing       bool
+	joining         int32
+	proposedISR     []int32  // the ISR of the proposed change
+	reportsLoss     bool     // synced records are missing, and the controller does not know it yet
+	hasReportedLoss bool     // a report of this process may still arrive
+	beingWiped      bool     // a fault is about to destroy its storage
+	storageLost     bool     // its storage was lost and no process has registered since
+	lastOwner       env.UUID // incarnation of the last process that may have used the lost storage
+	reopened        *reopenedLog
+	spans           []*span // not on disk yet
+	readPosition    filePosition
 }
 
 // reopenedLog is what the next process finds of a log after a crash.
@@ -127,7 +128,7 @@ func (p *partitionTrace) processEnded(now time.Duration, n *world.Node, at int, 
 // crashed records a crash of a replica.
 func (p *partitionTrace) crashed(now time.Duration, at int) {
 	x := p.replica(at)
-	x.up, x.proposing, x.reportsLoss = false, false, false
+	x.up, x.proposing, x.reportsLoss, x.hasReportedLoss = false, false, false, false
 	if x.loaded || x.reopened == nil { // otherwise the log is still as the previous process left it
 		x.reopened = &reopenedLog{durable: x.durable, end: x.durable, highWatermark: x.highWatermark}
 	}
