@@ -18,6 +18,8 @@
 // A Partition has no clock and does no I/O. Its log does the I/O, and reports by LogAdvanced and
 // LogFailed.
 //
+// Each step of replication is reported to an Observer, with which the simulator checks it against the proof.
+//
 // The two roles do not know each other. Each has its own state, and both work on the same log:
 //
 //	             Partition: metadata, appends, verifications of transactions

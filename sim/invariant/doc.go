@@ -18,6 +18,7 @@
 //	open logs ----------> what counts as synced is synced; a truncation leaves no later file (log_files.go);
 //	                      epochs, producers and aborted transactions follow from the batches (log_derived.go)
 //	object store -------> it has what replicas have deleted, and all that a restore needs (tiers.go)
+//	replication --------> each is an action of the proved model, and keeps its rules (replication.go)
 //	written files ------> the previous binary can read them, until the upgrade is finalized (upgrade.go)
 //
 // Checker is the main type; it implements world.Inspector. checker.go shows how it is called,
