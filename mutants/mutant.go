@@ -23,7 +23,7 @@ const (
 //	Source:            where the bug happened
 //	Simulator:         the flags of odradek sim with which a seed must find it, or "default"
 //	Seed:              the seed that found it last, which is tried first; optional
-//	Rule:              the rule of a model that the bug breaks; a seed counts only if it fails with this name; optional
+//	Rule:              the rule of a model that the bug breaks; a seed must fail with this name; optional
 //	Simulator-Misses:  instead of Simulator, why no seed has to find it
 //	Test:              DIRECTORY TEST[/SUBTEST] [FLAG...], a test that must fail; any number of them
 //	Test-Output:       a text that the failure of the tests must contain; optional

@@ -10,7 +10,7 @@ import (
 
 // A follower usually joins the ISR within a millisecond, so faults at random times miss that. These prolong it:
 //
-//	the follower is fenced -> it catches up -> the leader's AlterPartition is stalled ---------> the controller decides
+//	the follower is fenced -> it catches up -> the leader's AlterPartition is stalled -> the controller decides
 //	                                           meanwhile the follower restarts, or leaders change
 
 // drawSlowJoins draws joins that take long, and a fetch that outlasts its process, in half of the runs. It also fences
