@@ -12,7 +12,7 @@ import (
 
 // processReady carries out what raft asks for, one raft.Ready after the other:
 //
-//	term and vote -> quorum-state | snapshot -> new checkpoint, log reset | conflicting entries are truncated
+//	conflicting entries are truncated | term and vote -> quorum-state | snapshot -> new checkpoint, log reset
 //	entries -> log; the leader's appends and heartbeats are sent
 //	all of it is durable: other messages are sent, committed entries are applied, raft continues
 func (q *Quorum) processReady(now env.Time, out *env.Outbox) {
@@ -64,22 +64,23 @@ func nextState(saved voterState, rd *raft.Ready) (p voterState, isNew bool) {
 	return p, p != saved
 }
 
-// prepareReady saves the state, and installs a snapshot or truncates conflicting entries.
+// prepareReady truncates conflicting entries, saves the state, and installs a snapshot. The commit index in the state
+// may cover the indexes of the conflicting entries: if they outlasted it in a crash, the next process would apply them.
 func (q *Quorum) prepareReady(t *env.Task, rd *raft.Ready, p voterState) error {
-	if err := q.saveState(t, p); err != nil {
-		return err
-	}
-	if !raft.IsEmptySnap(rd.Snapshot) {
-		c, err := checkpointOf(rd.Snapshot)
-		if err != nil {
+	hasSnapshot := !raft.IsEmptySnap(rd.Snapshot)
+	if !hasSnapshot && q.log.entries.conflicts(rd.Entries) {
+		if err := q.truncate(t, rd.Entries[0].GetIndex()); err != nil {
 			return err
 		}
-		return q.log.installCheckpoint(t, c)
 	}
-	if q.log.entries.conflicts(rd.Entries) {
-		return q.truncate(t, rd.Entries[0].GetIndex())
+	if err := q.saveState(t, p); err != nil || !hasSnapshot {
+		return err
 	}
-	return nil
+	c, err := checkpointOf(rd.Snapshot)
+	if err != nil {
+		return err
+	}
+	return q.log.installCheckpoint(t, c)
 }
 
 // saveState writes quorum-state if it has changed.

@@ -125,3 +125,42 @@ func TestAVoterThatLostOneFileWaitsForNoOtherVoter(t *testing.T) {
 		t.Errorf("it waits for %v, although the copy has its vote", awaited)
 	}
 }
+
+// With a change of the voters, quorum-state has a commit index. It must not cover entries that are yet to be truncated.
+func TestACrashBeforeATruncationCommitsNoReplacedEntry(t *testing.T) {
+	w := quorumOf(t, 3)
+	deposed := w.leader()
+	for _, n := range w.nodes {
+		w.partitioned[[2]int32{min(n.self.ID, deposed.self.ID), max(n.self.ID, deposed.self.ID)}] = true
+	}
+	if _, err := deposed.q.Propose(w.now, [][]byte{[]byte("never committed")}, deposed.out); err != nil {
+		t.Fatal(err)
+	}
+	if !w.tickUntil(100, func() bool { return w.leader() != nil && w.leader() != deposed }) {
+		t.Fatal("no other voter is elected")
+	}
+	moved := w.leader().q.Voters()[0]
+	moved.Endpoints = []quorum.Endpoint{{Name: "CONTROLLER", Host: "other", Port: 1}}
+	if err := w.leader().q.UpdateVoter(w.now, moved, w.leader().out); err != nil {
+		t.Fatal(err)
+	}
+	w.tickUntil(3, func() bool { return false })
+	clear(w.partitioned)
+	for events := 0; ; events++ {
+		if state, _ := deposed.disk.Cached(statePath); !bytes.Contains(state, []byte(`"commitIndex":0`)) {
+			break
+		}
+		if events > maxEvents {
+			t.Fatal("the commit index is not saved")
+		}
+		if !w.processEvent() {
+			w.tickWith(0)
+		}
+	}
+	deposed.kill(false)
+	deposed.start()
+	w.tickUntil(10, func() bool { return false })
+	if w.err != nil || slices.Contains(deposed.state, "never committed") {
+		t.Errorf("the voter has applied %q: %v", deposed.state, w.err)
+	}
+}
