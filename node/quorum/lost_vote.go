@@ -157,7 +157,6 @@ func (q *Quorum) restoreVote(now env.Time, out *env.Outbox) {
 	if len(l.missing) > 0 {
 		return
 	}
-	q.peers.remember(self)
 	p := voterState{term: l.term, vote: self.raftID(), commit: l.commit}
 	write := func(t *env.Task) error { return q.writeState(t, p, false) }
 	q.tasks.start(now, out, write, func(now env.Time, out *env.Outbox) {

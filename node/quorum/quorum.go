@@ -50,6 +50,7 @@ func newQuorum(o Options, state *stateFiles, log *metadataLog) *Quorum {
 	}
 	q.removal.self = o.Self
 	log.entries.coversVoters = q.applied.coversVoters
+	q.peers.remember(o.Self) // it may have voted for itself, and be removed in the same term
 	if state.saved.vote != 0 {
 		q.peers.remember(state.votedFor) // its identity is needed to write the files again
 	}

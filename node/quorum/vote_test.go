@@ -99,3 +99,42 @@ func grantsAfterPowerCut(t *testing.T, voter *node, request []byte) bool {
 	m := raftMessage(t, w.inFlight[0].frame)
 	return m.GetType() == pb.MsgVoteResp && !m.GetReject()
 }
+
+// A voter that has lost an election has voted for itself. It saves that vote again with each change of the voters.
+func TestADefeatedCandidateIsRemovedAndAddedInTheSameTerm(t *testing.T) {
+	w := quorumOf(t, 3)
+	defeated := splitVote(t, w)
+	leader, v := w.leader(), w.configured()[defeated.self.ID-1]
+	v.Dir = defeated.self.Dir
+	if err := leader.q.RemoveVoter(w.now, v, leader.out); err != nil {
+		t.Fatal(err)
+	}
+	leader.drained()
+	if !w.tickUntil(5, defeated.q.IsRemoved) {
+		t.Fatal("the voter does not learn of its removal")
+	}
+	if err := leader.q.AddVoter(w.now, v, leader.out); err != nil {
+		t.Fatal(err)
+	}
+	if !w.tickUntil(10, func() bool { return len(defeated.q.Voters()) == 3 }) {
+		t.Errorf("the voter is not added again: %v", w.err)
+	}
+}
+
+// splitVote holds elections until one has two candidates, and returns the one that has lost.
+func splitVote(t *testing.T, w *world) *node {
+	for range 50 {
+		for range 30 {
+			w.tickWith(0)
+		}
+		awaitLeader(t, w)
+		commit(t, w, 1)
+		for _, n := range w.nodes {
+			if n != w.leader() && n.q.Status().Vote == n.self.ID {
+				return n
+			}
+		}
+	}
+	t.Fatal("no election has two candidates")
+	return nil
+}
