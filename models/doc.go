@@ -10,6 +10,12 @@
 //	Group               group.go   the classic group protocol, checked directly, without Porcupine
 //	ShareKey            share.go   ShareFetch and ShareAcknowledge for one key under one leader
 //
+// Two further models are the actions of a specification in tla/, with their guards. The simulator
+// passes each step of the nodes to them (sim/invariant), and fails if a guard is false:
+//
+//	Quorum              quorum.go  the metadata quorum: MetaQuorum.tla
+//	Transactions        txn.go     coordinators and partitions: Transactions.tla
+//
 // The models follow Apache Kafka's documentation (KIP-98 for producers). They import nothing
 // from the broker, so that they cannot contain the same mistakes.
 package models

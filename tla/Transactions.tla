@@ -26,8 +26,7 @@ CONSTANTS
     MaxTimeouts,  \* how often the coordinator aborts a transaction that takes too long
     MaxFailovers, \* of the coordinator
     NewEpochs,    \* each transaction has its own epoch (transaction.version 2)
-    Bugs          \* "E4", "E8": see BUGZOO; "late": a marker with the epoch of the open transaction ends it
-                  \* (KAFKA-19446); "strict": a repeated marker is refused (KAFKA-19999);
+    Bugs          \* names of rules that are left out; "strict": a repeated marker is refused (KAFKA-19999);
                   \* "guard": a verification is still valid after a marker
 
 VARIABLES
@@ -54,6 +53,10 @@ logs == <<seen, open, result>>
 client == <<txn, mine, decision>>
 network == <<batches, verified, ends, answers, markers>>
 vars == <<coordinator, logs, client, network>>
+
+\* The simulator checks each rule, under the same name, for every committed batch (models/txn.go).
+Breaks(rule) == rule \in Bugs
+Rule(rule, guard) == IF Breaks(rule) THEN TRUE ELSE guard
 
 Txns == 1..MaxTxn
 Prepares == {"PrepareCommit", "PrepareAbort"}
@@ -103,7 +106,7 @@ Ended ==
 \* The client begins again, with another epoch that fences earlier ones.
 InitProducerId ==
     /\ txn < MaxTxn
-    /\ state \in Idle
+    /\ Rule("init_when_idle", state \in Idle)
     /\ state' = "Empty" /\ epoch' = epoch + 1
     /\ mine' = epoch + 1 /\ txn' = txn + 1
     /\ decision' = IF decision[txn] = "none" THEN [decision EXCEPT ![txn] = "abort"] ELSE decision
@@ -115,7 +118,8 @@ InitProducerId ==
 \* A partition that got a batch asks whether it belongs to the transaction, and is added to it.
 Verify(b) ==
     /\ b \in batches \ verified
-    /\ epoch = b.epoch /\ state \notin Prepares
+    /\ epoch = b.epoch
+    /\ Rule("decision_is_final", state \notin Prepares)
     /\ state' = "Ongoing"
     /\ added' = (IF state = "Ongoing" THEN added ELSE {}) \cup {b.partition}
     /\ verified' = verified \cup {b}
@@ -142,18 +146,20 @@ EndTxn(x) ==
 Timeout ==
     /\ state = "Ongoing" /\ timeouts < MaxTimeouts
     /\ timeouts' = timeouts + 1
-    /\ Decide("abort", IF "E8" \in Bugs THEN epoch ELSE epoch + 1)
+    /\ Decide("abort", IF Breaks("new_epoch_fences") THEN epoch ELSE epoch + 1)
     /\ UNCHANGED <<added, accepted, failovers, logs, client, network>>
 
 Marker(p) == [partition |-> p, epoch |-> epoch, want |-> IF state = "PrepareCommit" THEN "commit" ELSE "abort"]
 
 SendMarker(p) ==
-    /\ state \in Prepares /\ p \in added \ confirmed
+    /\ Rule("marker_follows_decision", state \in Prepares)
+    /\ p \in added \ confirmed
     /\ markers' = markers \cup {Marker(p)}
     /\ UNCHANGED <<coordinator, logs, client, batches, verified, ends, answers>>
 
 Complete ==
-    /\ state \in Prepares /\ added \subseteq confirmed
+    /\ state \in Prepares
+    /\ Rule("complete_after_markers", added \subseteq confirmed)
     /\ state' = IF state = "PrepareCommit" THEN "CompleteCommit" ELSE "CompleteAbort"
     /\ added' = {} /\ confirmed' = {}
     /\ UNCHANGED <<epoch, accepted, timeouts, failovers, logs, client, network>>
@@ -172,9 +178,7 @@ Append(b) ==
     /\ b \in batches
     /\ b.epoch >= seen[p]
     /\ ~Appended(b.txn, p) \* or it is a duplicate
-    /\ \/ b \in verified
-       \/ open[p] # {} /\ seen[p] = b.epoch
-       \/ "E4" \in Bugs
+    /\ Rule("batch_is_verified", b \in verified \/ (open[p] # {} /\ seen[p] = b.epoch))
     /\ seen' = [seen EXCEPT ![p] = b.epoch]
     /\ open' = [open EXCEPT ![p] = @ \cup {b.txn}]
     /\ UNCHANGED <<coordinator, result, client, network>>
@@ -184,7 +188,7 @@ Accepts(x) ==
     LET p == x.partition IN
     \/ x.epoch > seen[p]
     \/ /\ x.epoch = seen[p]
-       /\ \/ ~NewEpochs \/ "late" \in Bugs \/ "E8" \in Bugs
+       /\ \/ ~NewEpochs \/ Breaks("marker_is_not_late") \/ Breaks("new_epoch_fences")
           \/ open[p] = {} /\ "strict" \notin Bugs
 
 \* The response reaches the coordinator, or is lost.

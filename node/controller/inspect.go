@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"odradek/node/controller/metalog"
 	"odradek/node/env"
 	"odradek/node/logdir"
 	"odradek/node/message"
@@ -18,6 +19,9 @@ func (c *Controller) ObserveDecisions(f func(first int64, im *meta.Image)) { c.o
 func (c *Controller) MetadataLogPath() string {
 	return c.dirs.Set.MetadataDir().Path + "/" + logdir.MetadataLog
 }
+
+// MetadataLog returns this node's replica of the metadata log.
+func (c *Controller) MetadataLog() *metalog.Replica { return c.log.Replica }
 
 // ActiveEpoch returns the epoch in which this node takes itself for the active controller, if it does.
 func (c *Controller) ActiveEpoch() (epoch int32, isActive bool) { return c.active.Epoch() }

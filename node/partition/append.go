@@ -55,7 +55,7 @@ func (p *Partition) Append(now env.Time, v *record.Validated, acks int16, out *e
 	if err != nil {
 		return AppendInfo{}, kerr.KafkaStorageError
 	}
-	p.local.observer.Wrote(base, v.Batch.PartitionLeaderEpoch())
+	p.local.observer.Wrote(v.Batch)
 	return AppendInfo{BaseOffset: base, LastOffset: base + int64(v.Count) - 1, AppendTime: v.AppendTime}, nil
 }
 

@@ -1,5 +1,7 @@
 package partition
 
+import "odradek/node/record"
+
 // Observer is notified of each step of replication that a replica takes. The simulator compares these steps with the
 // model of the proof. An Observer may read the replica, and must not change it.
 //
@@ -14,8 +16,8 @@ type Observer interface {
 	SetsHighWatermark(offset int64)
 	ReleasesLoss()
 
-	// Wrote is called when a leader has appended a batch at the offset from.
-	Wrote(from int64, leaderEpoch int32)
+	// Wrote is called when a leader has appended a batch.
+	Wrote(record.Batch)
 	ComparedLogs(lastEpoch int32, result FollowerFetchResult)
 	CountsFetch(FollowerFetchRequest)
 	// Proposes is called with the replica that a new proposal would add to the ISR, or -1.
@@ -41,7 +43,7 @@ func (noObserver) Attached()                               {}
 func (noObserver) Advanced()                               {}
 func (noObserver) SetsHighWatermark(int64)                 {}
 func (noObserver) ReleasesLoss()                           {}
-func (noObserver) Wrote(int64, int32)                      {}
+func (noObserver) Wrote(record.Batch)                      {}
 func (noObserver) ComparedLogs(int32, FollowerFetchResult) {}
 func (noObserver) CountsFetch(FollowerFetchRequest)        {}
 func (noObserver) Proposes(int32)                          {}

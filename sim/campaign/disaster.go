@@ -24,8 +24,8 @@ type Disaster struct {
 	w        *world.World
 	params   Params
 	operator *Operator
-	restores []func() // for each voter
-	left     int      // how often the quorum is still to be lost
+	restores map[*world.Node][]func() // for the directories of each voter
+	left     int                      // how often the quorum is still to be lost
 	recovery *Recovery
 	losses   int
 }
@@ -35,7 +35,7 @@ const disasterRetryInterval = 20 * time.Millisecond
 
 // StartDisaster schedules the disasters of a run, whose workload starts now.
 func StartDisaster(w *world.World, k Params, operator *Operator) *Disaster {
-	d := &Disaster{w: w, params: k, operator: operator, left: k.Disaster.Times}
+	d := &Disaster{w: w, params: k, operator: operator, left: k.Disaster.Times, restores: map[*world.Node][]func(){}}
 	if d.left == 0 {
 		return d
 	}
@@ -62,9 +62,22 @@ func (d *Disaster) Wait() error {
 // Losses returns how often a node has lost storage.
 func (d *Disaster) Losses() int { return d.losses }
 
+// backUp copies the metadata directories of the voters. A cold copy of a node that is only a controller has all its
+// directories, so that its history does not show it the loss.
 func (d *Disaster) backUp() {
 	for _, i := range d.params.Cluster.Voters() {
-		d.restores = append(d.restores, d.w.Nodes()[i].BackUp(cluster.MetadataDir))
+		n := d.w.Nodes()[i]
+		dirs := []string{cluster.MetadataDir}
+		if d.params.Disaster.IsCold && d.params.Cluster.Controllers > 0 {
+			dirs = n.Dirs()
+		}
+		for _, dir := range dirs {
+			d.restores[n] = append(d.restores[n], n.BackUp(dir))
+		}
+		if d.params.Disaster.IsCold && !n.Down() {
+			n.Kill()
+			n.Start()
+		}
 	}
 }
 
@@ -84,12 +97,14 @@ func (d *Disaster) destroyWhenAllowed() {
 	}
 	d.left--
 	d.losses += len(victims)
-	for i, n := range victims {
+	for _, n := range victims {
 		n.Hold()
 		n.HasOtherLog = true
 		if d.params.Disaster.Restores {
 			n.PowerCut()
-			d.restores[i]()
+			for _, restore := range d.restores[n] {
+				restore()
+			}
 		} else {
 			n.Wipe()
 		}
@@ -98,7 +113,11 @@ func (d *Disaster) destroyWhenAllowed() {
 		}
 	}
 	d.recovery = &Recovery{Operator: d.operator, Params: d.params, Absent: absent, IsStale: d.params.losesMetadata()}
-	d.w.After(d.w.RandomDuration(101*time.Millisecond, 2*time.Second), d.recovery.Start)
+	pause := d.w.RandomDuration(101*time.Millisecond, 2*time.Second)
+	if d.params.Disaster.RunsAgain {
+		pause += 1500 * time.Millisecond // the voters hold an election
+	}
+	d.w.After(pause, d.recovery.Start)
 }
 
 // drawVictims returns so many voters that no majority is left, and at times a further broker. absent is at times a
@@ -119,7 +138,7 @@ func (d *Disaster) drawVictims() (victims, absent []*world.Node) {
 	case slices.Contains(victims, other) || d.params.Disaster.Restores:
 	case rng.IntN(4) == 0:
 		victims = append(victims, other)
-	case rng.IntN(3) == 0:
+	case rng.IntN(4) > 0:
 		absent = append(absent, other)
 	}
 	return victims, absent
@@ -135,7 +154,8 @@ func (d *Disaster) isSurvivable(lost []*world.Node) bool {
 	}
 	complete := 0
 	for _, n := range d.w.Nodes() {
-		switch last := lastMetadataRecord(n); {
+		isVoter := slices.Contains(d.params.Cluster.Voters(), n.Index())
+		switch last := lastMetadataRecord(n, !isVoter); {
 		case last > im.Version():
 			return false // it may be committed, and change an ISR
 		case last == im.Version() && !slices.Contains(lost, n):
@@ -159,9 +179,9 @@ func keepsEligibleReplicas(im *meta.Image, lost []*world.Node) bool {
 	return true
 }
 
-// lastMetadataRecord returns the offset of the last durable record of a node's metadata log that is not a control
-// record, or the last one in its checkpoint; -1 if there is none.
-func lastMetadataRecord(n *world.Node) int64 {
+// lastMetadataRecord returns the offset of the last durable record of a node's metadata log, or the last one in its
+// checkpoint; -1 if there is none. Control records count only in a log of which all records are committed.
+func lastMetadataRecord(n *world.Node, isCommitted bool) int64 {
 	last := int64(-1)
 	visit := func(f world.DurableFile) {
 		var end int64
@@ -172,7 +192,7 @@ func lastMetadataRecord(n *world.Node) int64 {
 			return
 		}
 		for b, err := range record.Batches(f.Data) {
-			if err == nil && !b.IsControl() {
+			if err == nil && (isCommitted || !b.IsControl()) {
 				last = max(last, b.LastOffset())
 			}
 		}

@@ -13,6 +13,7 @@ type DisasterParams struct {
 	At        time.Duration // not before this time of the workload
 	Restores  bool          // all voters get an old copy of their metadata directory; otherwise most lose their disks
 	CopiedAt  time.Duration // with Restores
+	IsCold    bool          // with Restores: the voters restart for the copy, so that both logs get the next term
 	RunsAgain bool          // the victims are started before the recovery, with what they have then
 }
 
@@ -36,10 +37,33 @@ func (k Params) canLoseQuorum() bool {
 	return c.Brokers > 1 && (c.Controllers > 0 || int(c.Replicas) > (c.Brokers+1)/2)
 }
 
-// drawRareDisaster lets most voters lose their disks in an eighth of the default runs that have faults, can
-// survive it, and lose no other storage.
+// mayGetDisaster reports whether a run is a default one that has faults, can survive the loss of the quorum, and loses
+// no other storage.
+func (k Params) mayGetDisaster() bool {
+	return k.Campaign == Default && k.Faults && k.canLoseQuorum() && !k.Losses.AllowLoss() && !k.SameDamage &&
+		k.Disaster.Times == 0
+}
+
+// drawRareRestore gives all voters an old copy of their metadata in some runs that may get a disaster, unless a
+// forced workload has a conflict with that. Two logs run side by side only if the voters are not brokers.
+func (k *Params) drawRareRestore(rng *rand.Rand, forced Forced) {
+	oneIn := 8
+	if k.Cluster.Controllers > 0 {
+		oneIn = 3
+	}
+	if rng.IntN(oneIn) > 0 || !k.mayGetDisaster() {
+		return
+	}
+	restored := *k
+	restored.drawDisaster(rng, true)
+	if name, _ := forced.conflict(restored.Conditions()); name == "" {
+		*k = restored
+	}
+}
+
+// drawRareDisaster lets most voters lose their disks in a sixth of the runs that may get a disaster.
 func (k *Params) drawRareDisaster(rng *rand.Rand) {
-	if rng.IntN(8) == 0 && k.Faults && k.canLoseQuorum() && !k.Losses.AllowLoss() && !k.SameDamage {
+	if rng.IntN(6) == 0 && k.mayGetDisaster() {
 		k.drawDisaster(rng, false)
 	}
 }
@@ -47,7 +71,7 @@ func (k *Params) drawRareDisaster(rng *rand.Rand) {
 // drawDisaster adds the loss of the quorum to a run.
 func (k *Params) drawDisaster(rng *rand.Rand, restores bool) {
 	at := k.Workload.Length/4 + world.RandomBelow(rng, k.Workload.Length/2)
-	k.Disaster = DisasterParams{Times: 1, At: at, Restores: restores, RunsAgain: rng.IntN(2) == 0}
+	k.Disaster = DisasterParams{Times: 1, At: at, Restores: restores, RunsAgain: rng.IntN(4) > 0}
 	k.Workload.Length += 3 * time.Second
 	k.Workload.Admin.KeepMinISR = true
 	switch {
@@ -57,6 +81,7 @@ func (k *Params) drawDisaster(rng *rand.Rand, restores bool) {
 		if rng.IntN(3) == 0 {
 			k.Disaster.CopiedAt = 0 // the copies lack the topics of coordinators
 		}
+		k.Disaster.IsCold = rng.IntN(3) > 0
 	case rng.IntN(4) == 0:
 		k.Disaster.Times = 2
 		k.Workload.Length += 4 * time.Second

@@ -86,6 +86,7 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	if allowsDamage {
 		k.drawSameDamage(env.RandStream(seed, 0, "the same damage"))
 	}
+	k.drawRareRestore(env.RandStream(seed, 0, "old copies of the metadata"), forced)
 	k.Workload.Draw(seed, k.Conditions(), forced.Workloads)
 	if k.Workload.IsLong() { // the defaults, with which an idle cluster costs little
 		k.Cluster.MaxFetchWait, k.Cluster.IdleTimeout = 500*time.Millisecond, 0
@@ -98,9 +99,7 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 	if k.Faults && c == Default && !k.Losses.DamagedFiles {
 		k.Triggers = env.RandStream(seed, 0, "triggers").IntN(2) == 0
 	}
-	if c == Default {
-		k.drawRareDisaster(env.RandStream(seed, 0, "loss of the quorum"))
-	}
+	k.drawRareDisaster(env.RandStream(seed, 0, "loss of the quorum"))
 	return k
 }
 

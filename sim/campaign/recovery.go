@@ -9,6 +9,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/quorum"
 	"odradek/node/recovery"
 	"odradek/sim/cluster"
 	"odradek/sim/exemption"
@@ -152,6 +153,7 @@ func (r *Recovery) rebuild(others []*world.Node) {
 			return err
 		}
 		t.Out().Logf(env.Info, "%v", plan)
+		r.reportChoice(plan)
 		isOffline := func(p recovery.Partition) bool { return p.Outcome == recovery.Offline }
 		if slices.ContainsFunc(plan.Partitions, isOffline) {
 			r.Operator.mustElect = true
@@ -176,8 +178,24 @@ func (r *Recovery) rebuild(others []*world.Node) {
 	})
 }
 
+// reportChoice passes the copies of a plan to the world's observer.
+func (r *Recovery) reportChoice(plan *recovery.Plan) {
+	var chosen quorum.Position
+	var copies []quorum.Position
+	for _, c := range plan.Copies {
+		copies = append(copies, c.Copy.History.Position())
+		if c.IsChosen {
+			chosen = c.Copy.History.Position()
+		}
+	}
+	if report := r.Operator.w.OnRecovery; report != nil {
+		report(chosen, copies)
+	}
+}
+
 // join is the command with --join.
-func join(t *env.Task, _ *world.Node, b *config.Broker) error {
+func join(t *env.Task, n *world.Node, b *config.Broker) error {
+	n.CountMetadataLoss()
 	_, err := recovery.Join(t, b)
 	return err
 }

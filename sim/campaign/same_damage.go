@@ -30,10 +30,14 @@ func (k *Params) drawSameDamage(rng *rand.Rand) {
 }
 
 // sameDamagePlan draws one kind of file, and up to three times at which it is damaged on all nodes.
+// Voters that lose their votes need each other, and so they start at different times.
 func sameDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 	b := faults.Budget{
 		Nodes: k.Cluster.Nodes(), Horizon: k.Workload.Length * 3 / 4, MaxDowntime: 500 * time.Millisecond,
 		Targets: []faults.Target{world.OneOf(rng, sameDamageTargets...)},
+	}
+	if len(k.Cluster.Voters()) > 1 && rng.IntN(2) == 0 {
+		b.Targets[0] = world.OneOf(rng, faults.QuorumState, faults.Votes)
 	}
 	for range 1 + rng.IntN(3) {
 		f := b.DrawKind(rng, damageKind(rng))
@@ -42,6 +46,9 @@ func sameDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 		}
 		for node := range k.Cluster.Nodes() {
 			f.On = node
+			if f.File.Target == faults.Votes && f.Kind.HasDelay() {
+				f.Delay = time.Millisecond + world.RandomBelow(rng, b.MaxDowntime)
+			}
 			plan = append(plan, f)
 		}
 	}

@@ -36,6 +36,8 @@ type Checker struct {
 	storageMayBeLost bool // nodes may lose storage; then one eligible replica with all committed records is enough
 	checksums        map[int64]uint32
 	lineage          Lineage
+	quorum           *quorumSteps
+	transactions     *transactionSteps
 	store            storeView
 	ids              idHistory
 	snapshots        snapshotChecks
@@ -94,6 +96,7 @@ func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
 func New(lossy bool) func(*world.World) world.Inspector {
 	return func(w *world.World) world.Inspector {
 		x := newChecker(w, lossy)
+		x.quorum, x.transactions = newQuorumSteps(w), newTransactionSteps(x)
 		w.Store.OnChange, w.OnRestore = x.storeChanged, x.restored
 		return x
 	}
@@ -116,6 +119,9 @@ const compareInterval = 4096
 
 // Stepped checks the state that a machine has changed in its last step.
 func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
+	if err := x.quorum.stepped(n, m); err != nil {
+		return err
+	}
 	if x.w.Exempts(exemption.OtherMetadataLog, n.HasOtherLog) {
 		return x.lineage.Stepped(n, m)
 	}
@@ -156,6 +162,8 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 
 // ProcessEnded forgets the state of a node's process.
 func (x *Checker) ProcessEnded(n *world.Node) {
+	x.quorum.processEnded(n)
+	x.transactions.processEnded(x.processView(n))
 	*x.processView(n) = newProcessView()
 	x.lineage.ProcessEnded(n)
 }

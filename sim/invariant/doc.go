@@ -20,6 +20,8 @@
 //	object store -------> it has what replicas have deleted, and all that a restore needs (tiers.go)
 //	replication --------> each is an action of the proved model, and keeps its rules (replication.go)
 //	written files ------> the previous binary can read them, until the upgrade is finalized (upgrade.go)
+//	metadata logs ------> each step is an action of models.Quorum (quorum_steps.go)
+//	committed batches --> each of a transaction is an action of models.Transactions (transaction_steps.go)
 //
 // Checker is the main type; it implements world.Inspector. checker.go shows how it is called,
 // metadata.go, replica.go and disk.go contain the checks in the order of the picture.

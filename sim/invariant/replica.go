@@ -125,7 +125,8 @@ func (l *shardView) checkBuffer() {
 	}
 	old := *was
 	old.synced, old.aborted = now.synced, now.aborted
-	if old != now { // more than the log has changed
+	l.err = l.checker.transactions.advance(&l.buffer)
+	if old != now && l.err == nil { // more than the log has changed
 		l.checker.reportSituation(l.node, *was, now)
 		l.err = l.checker.checkReplica(l.node, l.process, now)
 	}

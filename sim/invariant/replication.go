@@ -118,7 +118,10 @@ func (o shardObserver) model(key meta.PartitionKey) *replication.Partition {
 
 func (o shardObserver) AddsReplica(key meta.PartitionKey, p *partition.Partition) {
 	if m := o.model(key); m != nil {
-		p.SetObserver(&replicaObserver{node: o.node, partition: p, model: m, replica: m.NewReplica(id(o.node))})
+		p.SetObserver(&replicaObserver{
+			node: o.node, partition: p, model: m, replica: m.NewReplica(id(o.node)),
+			onWrite: o.checker.transactions.monitor(partitionKey{key.Topic, key.Index}),
+		})
 	}
 }
 

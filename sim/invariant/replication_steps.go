@@ -5,6 +5,7 @@ import (
 
 	"odradek/models/replication"
 	"odradek/node/partition"
+	"odradek/node/record"
 	"odradek/sim/world"
 )
 
@@ -14,6 +15,7 @@ type replicaObserver struct {
 	partition *partition.Partition
 	model     *replication.Partition
 	replica   *replication.Replica
+	onWrite   func(record.Batch)
 	epochs    replication.Epochs // reused by each step
 }
 
@@ -75,8 +77,9 @@ func (o *replicaObserver) SetsHighWatermark(offset int64) {
 
 func (o *replicaObserver) ReleasesLoss() { o.replica.ReleaseLoss() }
 
-func (o *replicaObserver) Wrote(from int64, leaderEpoch int32) {
-	o.replica.Write(o.beginStep(), from, leaderEpoch)
+func (o *replicaObserver) Wrote(b record.Batch) {
+	o.replica.Write(o.beginStep(), b.BaseOffset(), b.PartitionLeaderEpoch())
+	o.onWrite(b)
 }
 
 func (o *replicaObserver) ComparedLogs(lastEpoch int32, result partition.FollowerFetchResult) {

@@ -9,6 +9,7 @@ func (x *Checker) restored(im *meta.Image) {
 	old := *x
 	*x = *newChecker(x.w, x.storageMayBeLost)
 	x.coverage, x.hadWrongMajority, x.isFinalized = old.coverage, old.hadWrongMajority, old.isFinalized
+	x.quorum = old.quorum // to it, the new cluster is a recovered log
 	x.count(Restores, true)
 	for t := range im.Topics() {
 		for i := range t.Partitions {

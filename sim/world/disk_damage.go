@@ -25,6 +25,9 @@ func (n *Node) injectFileDamage(f faults.Fault) {
 			hasSkipped := n.disk.damage(f, n.backups[f.File.CopiedAt])
 			n.w.Exempts(exemption.EarlierTopicRestored, hasSkipped)
 			n.recordDamage()
+			if f.File.Target == faults.MetadataLog || f.File.Target == faults.MetadataDir {
+				n.metadataLosses++
+			}
 		}
 	}
 	n.recordDamage()
@@ -57,6 +60,12 @@ func (n *Node) HasLostFiles() bool { return n.wasDamaged || n.wasWiped }
 
 // HadDiskFailure reports whether a fault may have taken a log directory of the node offline.
 func (n *Node) HadDiskFailure() bool { return n.hadDiskFailure }
+
+// CountMetadataLoss notes that an operator gives up the node's metadata log.
+func (n *Node) CountMetadataLoss() { n.metadataLosses++ }
+
+// MetadataLosses returns how often the node's metadata log was damaged, restored from a copy, or given up.
+func (n *Node) MetadataLosses() int { return n.metadataLosses }
 
 // RunsOnDamagedFiles reports whether files were damaged since the running process started.
 func (n *Node) RunsOnDamagedFiles() bool { return n.incarnation < n.afterDamage }

@@ -52,6 +52,7 @@ type Node struct {
 	wasDamaged     bool                     // see WasDamaged
 	wasWiped       bool                     // see HasLostFiles
 	afterDamage    int                      // the first process that started after files were last damaged
+	metadataLosses int                      // see MetadataLosses
 	isHeld         bool                     // see Hold
 	movedAddrs     map[string]string        // by listener, see SetAddr
 

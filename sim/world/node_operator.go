@@ -36,6 +36,7 @@ func (n *Node) RunTool(tool env.Machine) {
 func (n *Node) BackUp(dir string) (restore func()) {
 	copied := n.disk.tree.find(dir, false).backup()
 	return func() {
+		n.metadataLosses++
 		n.disk.Empty(dir)
 		n.disk.restore(dir, copied)
 		n.disk.syncTree()

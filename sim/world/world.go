@@ -10,6 +10,7 @@ import (
 	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/quorum"
 	"odradek/sim/exemption"
 )
 
@@ -38,6 +39,8 @@ type World struct {
 	OnAdvice func(*Node, env.Advice)
 	// OnRestore gets the metadata with which a new cluster begins after all nodes were destroyed. It may be nil.
 	OnRestore func(*meta.Image)
+	// OnRecovery gets the ends of the copies of the metadata log that a recovery has compared. It may be nil.
+	OnRecovery func(chosen quorum.Position, copies []quorum.Position)
 	// OnSituation gets the states of nodes that guide a search. It may be nil.
 	OnSituation func(n *Node, name string)
 

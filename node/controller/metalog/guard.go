@@ -148,7 +148,8 @@ func (g *Guard) admitLeader(resp *wire.MetadataPullResponse, lacksQuorum bool) b
 }
 
 // admit reports whether another node may have the same log as this one. If not, it handles the conflict.
-func (g *Guard) admit(p Position) bool {
+func (g *Guard) admit(p Position) (isAdmitted bool) {
+	defer func() { g.reportMeeting(p, isAdmitted) }()
 	if g.history.isSuperseded() {
 		return false
 	}

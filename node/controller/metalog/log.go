@@ -163,6 +163,9 @@ func (l *Log) ReceiveRaft(r *wire.RaftRequest, sender *Position) {
 
 // Send sends a frame of the quorum to another controller.
 func (l *Log) Send(to int32, frame []byte, _ *env.Outbox) {
+	if m := l.Replica.monitor; m != nil {
+		m.Sending(frame)
+	}
 	if link := l.Peers.linkTo(to); link != nil {
 		l.counters.sent++
 		l.counters.sentBytes += int64(len(frame))

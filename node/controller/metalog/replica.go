@@ -24,6 +24,7 @@ type Replica struct {
 	target    pullTarget // of the observer
 	isLeading bool       // this node is the active controller
 	lastEpoch int32      // of a committed record
+	monitor   Monitor    // may be nil
 }
 
 // pullTarget is the high watermark in the first response to a pull, or in the first one that names a leader.
@@ -40,6 +41,7 @@ type openLog interface {
 	TakeSnapshot(env.Time, *env.Outbox) error
 	Status() quorum.Status
 	Voters() []quorum.Voter
+	View() quorum.View
 	Close(*env.Task) error
 }
 

@@ -109,6 +109,9 @@ func checkActive(m *machine.Machine, at string, done func(isActive bool)) {
 
 // setDamagedLogAside renames the metadata log, and continues as an observer with an empty one.
 func (r *role) setDamagedLogAside() {
+	if m := r.replica.monitor; m != nil {
+		m.SettingAside()
+	}
 	reason := r.damage()
 	r.damaged = nil
 	old := r.beginSwitch()
