@@ -72,18 +72,32 @@ func playWithProcesses(size int, o hostile.TenantOptions) (hostile.TenantReport,
 	if err != nil {
 		return hostile.TenantReport{}, err
 	}
-	var profileErr error
-	onPhase, hasProfiles := o.OnPhase, false
-	o.OnPhase = func(p hostile.Phase) {
-		onPhase(p)
-		if p == hostile.Restarted {
-			profileErr, hasProfiles = cluster.SaveProfiles(), true
-		}
-	}
-	report, err := hostile.RunTenant(cluster, o)
-	if !hasProfiles {
-		profileErr = cluster.SaveProfiles()
-	}
-	err = errors.Join(err, profileErr, cluster.CheckLogs())
+	profiled := &profiledCluster{Cluster: cluster}
+	report, err := hostile.RunTenant(profiled, o)
+	err = errors.Join(err, profiled.err, cluster.CheckLogs())
 	return report, errors.Join(err, cluster.Close(err != nil))
+}
+
+// profiledCluster saves heap profiles when the memory of the nodes is measured.
+type profiledCluster struct {
+	*processes.Cluster
+	peak int64 // at the last profile
+	err  error
+}
+
+// PeakBytes implements hostile.MeteredCluster.
+func (c *profiledCluster) PeakBytes() int64 {
+	const step = 32 << 20
+	peak := c.Cluster.PeakBytes()
+	if peak > c.peak+step {
+		c.peak, c.err = peak, errors.Join(c.err, c.SaveProfiles("peak.pprof"))
+	}
+	return peak
+}
+
+// LiveBytes implements hostile.MeteredCluster.
+func (c *profiledCluster) LiveBytes() int64 {
+	live := c.Cluster.LiveBytes()
+	c.err = errors.Join(c.err, c.SaveProfiles("last.pprof"))
+	return live
 }

@@ -57,11 +57,12 @@ func (c *Cluster) LiveBytes() (largest int64) {
 	return largest
 }
 
-// SaveProfiles writes the heap profile of each node into its directory. It shows what the node has allocated, too.
-func (c *Cluster) SaveProfiles() (err error) {
+// SaveProfiles writes the heap profile of each node into a file of its directory. It is that of the last garbage
+// collection, and also shows what the node has allocated until then.
+func (c *Cluster) SaveProfiles(name string) (err error) {
 	for _, n := range c.nodes.Nodes {
-		profile := debugPage(n, "pprof/heap?gc=1")
-		err = errors.Join(err, os.WriteFile(filepath.Join(filepath.Dir(n.Log), "heap.pprof"), profile, 0o644))
+		profile := debugPage(n, "pprof/heap")
+		err = errors.Join(err, os.WriteFile(filepath.Join(filepath.Dir(n.Log), name), profile, 0o644))
 	}
 	return err
 }
