@@ -48,7 +48,7 @@ func TenantSettings(nodes int, storeURL string) map[string]string {
 func ShortRunSettings() map[string]string {
 	all := map[string]string{
 		"odradek.remote.upload.interval.ms":   "10000",
-		"remote.log.manager.task.interval.ms": "5000",
+		"remote.log.manager.task.interval.ms": "15000",
 	}
 	for _, k := range config.BrokerKeys() {
 		if strings.HasPrefix(k.Name, "odradek.limit.") && strings.HasSuffix(k.Name, ".bytes") && k.Default != nil {
