@@ -108,6 +108,9 @@ func (k *call) encodeReply(resp kmsg.Response) {
 		t.report(resp)
 	}
 	k.singleReply = k.newSingleReply()
+	if k.describedBytes == 0 && isDescription(k.req.Key) {
+		k.describedBytes = wire.EstimateSize(resp) // a buffer that grows would take five times the size
+	}
 	buffer := slices.Grow(k.singleReply.buffer[:0], k.describedBytes+k.describedBytes/16)
 	k.singleReply.part[0].Bytes = wire.AppendResponse(buffer, k.req.CorrelationID, resp)
 	k.singleReply.Parts = k.singleReply.part[:]

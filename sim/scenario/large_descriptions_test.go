@@ -2,6 +2,7 @@ package scenario_test
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -41,5 +42,28 @@ func TestAnOffsetFetchForManyGroupsHasALimitedResponse(t *testing.T) {
 	size := len(resp.AppendTo(nil))
 	if size < 7<<20 || size > 9<<20 || byCode[0]+byCode[kerr.CoordinatorLoadInProgress.Code] != len(fetch.Groups) {
 		t.Errorf("%d bytes; groups by error code: %v", size, byCode)
+	}
+}
+
+func TestALargeListOfGroupsIsEncodedIntoOneBuffer(t *testing.T) {
+	const groups, nameBytes = 100, 32_000
+	c := newRackCluster(t, config.Setting{Key: "offsets.topic.num.partitions", Value: "1"})
+	c.create([]int32{1})
+	find := &kmsg.FindCoordinatorRequest{Version: 3, CoordinatorKey: "any"}
+	c.request(0, find)
+	c.runFor(11 * time.Second)
+	node := int(c.request(0, find).(*kmsg.FindCoordinatorResponse).NodeID) - 1
+	offsets := []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{}}}}
+	for i := range groups {
+		name := fmt.Sprint(i, strings.Repeat("g", nameBytes))
+		c.request(node, &kmsg.OffsetCommitRequest{Version: 8, Group: name, Generation: -1, Topics: offsets})
+	}
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	listed := c.request(node, kmsg.NewPtrListGroupsRequest()).(*kmsg.ListGroupsResponse).Groups
+	runtime.ReadMemStats(&after)
+	copies := float64(after.TotalAlloc-before.TotalAlloc) / (groups * nameBytes)
+	if len(listed) != groups || copies > 10.5 {
+		t.Errorf("node, network and client have allocated %.1f times the size of %d groups", copies, len(listed))
 	}
 }
