@@ -19,7 +19,7 @@ func warnOfIgnoredConfigs(node *local.Node, records []meta.Record) {
 	logged := map[string]bool{}
 	for _, r := range records {
 		set, ok := r.(*meta.ConfigRecord)
-		if !ok || set.Value == nil || isOfOtherBroker(set, node.ID()) {
+		if !ok || set.Value == nil || set.IsHidden() || isOfOtherBroker(set, node.ID()) {
 			continue
 		}
 		text := node.Config.IgnoredDynamic(kmsg.ConfigResourceType(set.ResourceType), set.Name)

@@ -26,6 +26,11 @@ func (s ConfigSet) DeadLetterWriter() *wire.Sender {
 	return &wire.Sender{Principal: principal, Host: host}
 }
 
+// IsHidden reports whether the record has an entry of the controller, and not a config that a client has set.
+func (r *ConfigRecord) IsHidden() bool {
+	return r.ResourceType == ResourceGroup && r.Name == deadLetterWriterConfig
+}
+
 // SetConfigClient sets the client of the next changes of configs; nil: no ACLs apply.
 func (c *Controller) SetConfigClient(from *wire.Sender) { c.configs.client = from }
 

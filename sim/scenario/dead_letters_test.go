@@ -63,7 +63,10 @@ func TestDeadLettersAreWrittenOnlyWhileTheUserWhichNamedTheirTopicMayWriteToIt(t
 	set := func(name, value string) *kmsg.IncrementalAlterConfigsRequest {
 		return configRequest(kmsg.ConfigResourceTypeGroupConfig, "q", name, value)
 	}
+	q.w.LogTo(&acls.log)
 	acls.expect(alice, 1, set("errors.deadletterqueue.topic.name", "dlq.q"), nil)
+	q.runFor(time.Second)
+	acls.expectLog(0, "is ignored")
 	q.enqueue("..")
 	w := q.newWorker()
 	w.expectFetch("0-1x1")
