@@ -35,12 +35,14 @@ type recoverCmd struct {
 	From []string `help:"Step 2, on one controller: the files of the other nodes, or the URL of the object store. Repeatable." placeholder:"FILE|URL" xor:"from,from-join"`
 	Join bool     `help:"Step 3, on each other node that has old files: set its metadata log aside." xor:"join,from-join"`
 
-	AdoptTopics bool    `help:"Make topics of partition directories that the metadata do not know." xor:"adopt"`
-	MetadataOf  *int32  `help:"Use the metadata of this node instead of the newest." placeholder:"NODE" xor:"metadata"`
-	Trial       bool    `help:"Leave the object store to the old cluster; the new one only reads it."`
-	Brokers     []int32 `help:"With --from URL: the node ids of the new brokers, if they differ from the old ones." placeholder:"ID"`
-	Force       bool    `help:"Go on although the quorum seems to be intact, or an address of a controller accepts connections."`
-	Yes         bool    `help:"Do not ask: all other controllers are stopped, and the lost ones stay so."`
+	AdoptTopics  bool    `help:"Make topics of partition directories that the metadata do not know." xor:"adopt"`
+	MetadataOf   *int32  `help:"Use the metadata of this node instead of the newest." placeholder:"NODE" xor:"metadata"`
+	Trial        bool    `help:"Leave the object store to the old cluster; the new one only reads it."`
+	Brokers      []int32 `help:"With --from URL: the node ids of the new brokers, if they differ from the old ones." placeholder:"ID"`
+	AsOf         asOf    `help:"Use the last checkpoint of the object store until this time, such as 2026-12-28T09:30:00Z, or 90m for so long ago." placeholder:"TIME"`
+	AllowMissing bool    `help:"With --from URL: restore partitions although the store lacks some of their records."`
+	Force        bool    `help:"Go on although the quorum seems to be intact, or an address of a controller accepts connections."`
+	Yes          bool    `help:"Do not ask: all other controllers are stopped, and the lost ones stay so."`
 }
 
 // Help returns the text above the flags.
@@ -170,6 +172,7 @@ func (c *recoverCmd) request(settings *config.Broker, own *recovery.Survey) (rec
 	req := recovery.Request{
 		Config: settings, Own: own, Nonce: newRand().Uint32(),
 		AdoptTopics: c.AdoptTopics, MetadataOf: c.MetadataOf, Force: c.Force, IsTrial: c.Trial, Brokers: c.Brokers,
+		AllowsMissing: c.AllowMissing,
 	}
 	location := func(url string) string {
 		url, _, _ = strings.Cut(url, "?")
@@ -190,8 +193,8 @@ func (c *recoverCmd) request(settings *config.Broker, own *recovery.Survey) (rec
 		}
 		req.Others = append(req.Others, other)
 	}
-	if !req.Restore && (c.Trial || len(c.Brokers) > 0) {
-		return req, errors.New("--trial and --brokers need --from with the URL of the object store")
+	if !req.Restore && (c.Trial || len(c.Brokers) > 0 || c.AllowMissing) {
+		return req, errors.New("--trial, --brokers and --allow-missing need --from with the URL of the object store")
 	}
 	return req, nil
 }
@@ -209,7 +212,9 @@ func (c *recoverCmd) rebuild(settings *config.Broker, own *recovery.Survey) (err
 	if err := c.checkStopped(req.ControllerAddresses()); err != nil {
 		return err
 	}
-	readStore := func(t *env.Task) (*recovery.Store, error) { return recovery.ReadStore(t, settings) }
+	readStore := func(t *env.Task) (*recovery.Store, error) {
+		return recovery.ReadStoreAsOf(t, settings, c.AsOf.millis())
+	}
 	req.Store, err = runWithStore(store, readStore)
 	if err != nil {
 		return fmt.Errorf("the object store cannot be read: %w", err)

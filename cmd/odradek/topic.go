@@ -17,7 +17,7 @@ type topicCmd struct {
 	Alter    topicAlterCmd    `cmd:"" help:"Change the replication factor of a topic."`
 	Limit    topicLimitCmd    `cmd:"" help:"Set or show the limits for the partitions and bytes of all topics with a prefix."`
 	Delete   topicDeleteCmd   `cmd:"" help:"Delete topics."`
-	Restore  topicRestoreCmd  `cmd:"" help:"Produce the records in the directories of a deleted topic to a topic."`
+	Restore  topicRestoreCmd  `cmd:"" help:"Bring back the records of a topic, from the object store or from its directories."`
 }
 
 // topicError wraps an error for a topic, with the broker's message if it sent one.

@@ -21,13 +21,21 @@ import (
 	"odradek/cmd/odradek/internal/logfiles"
 )
 
-// topicRestoreCmd produces the records in the directories of partitions to the same partitions of a topic.
+// topicRestoreCmd produces the records in the directories of partitions, or in a backup, to the same partitions of a
+// topic.
 type topicRestoreCmd struct {
 	cluster.Flags
-	Topic     string   `arg:"" help:"The topic to produce to. It must exist."`
-	Dirs      []string `arg:"" name:"directory" help:"One directory for each partition: <topic>-<partition>..."`
-	Append    bool     `help:"Produce to partitions that have records, too."`
-	BatchSize int32    `help:"Maximum size of a batch in bytes: max.message.bytes of the topic." default:"1048588"`
+	Topic        string   `arg:"" help:"The topic to produce to. With --from it is created; otherwise it must exist."`
+	Dirs         []string `arg:"" optional:"" name:"directory" help:"One directory for each partition: <topic>-<partition>..."`
+	Append       bool     `help:"Produce to partitions that have records, too." xor:"from"`
+	BatchSize    int32    `help:"Maximum size of a batch in bytes: max.message.bytes of the topic." default:"1048588"`
+	AllowMissing bool     `help:"Restore the rest if some records are missing."`
+
+	From              string            `help:"Read the records from this object store, instead of directories." placeholder:"URL" xor:"from"`
+	Source            string            `help:"With --from: the name that the topic has in the backup, if it differs." placeholder:"TOPIC"`
+	AsOf              asOf              `help:"With --from: the topic as it was at this time, such as 2026-12-28T09:30:00Z, or 90m for so long ago." placeholder:"TIME"`
+	ReplicationFactor int16             `help:"With --from: the replication factor, if it differs from that in the backup."`
+	Config            map[string]string `help:"With --from: a config that differs from that in the backup, key=value. Repeatable." mapsep:"none"`
 }
 
 // partitionDirName matches the end of a partition's directory name, also after a node has renamed it.
@@ -37,6 +45,14 @@ var partitionDirName = regexp.MustCompile(`-(\d+)(\.[0-9a-f]{32}(\.\d+)?-(delete
 func (c *topicRestoreCmd) Run() error {
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer cancel()
+	switch needsStore := c.Source != "" || c.AsOf != 0 || c.ReplicationFactor != 0 || len(c.Config) > 0; {
+	case (c.From == "") == (len(c.Dirs) == 0):
+		return errors.New("name either the directories of the partitions, or the object store with --from URL")
+	case c.From != "":
+		return c.restoreFromStore(ctx)
+	case needsStore:
+		return errors.New("--source, --as-of, --replication-factor and --config need --from URL")
+	}
 	partitions, err := partitionsOfDirs(c.Dirs)
 	if err != nil {
 		return err
@@ -47,9 +63,12 @@ func (c *topicRestoreCmd) Run() error {
 		if err != nil {
 			return err
 		}
+		if start := logs[i].Start(); start > 0 && !c.AllowMissing {
+			return fmt.Errorf("%s lacks the records before offset %d. If the topic was tiered, restore it with "+
+				"--from URL. If they had been deleted, add --allow-missing", dir, start)
+		}
 	}
-	cl, err := c.Dial(ctx, kgo.DefaultProduceTopic(c.Topic), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerBatchMaxBytes(c.BatchSize), kgo.MaxBufferedBytes(max(64<<20, int(c.BatchSize))))
+	cl, err := c.dialProducer(ctx)
 	if err != nil {
 		return err
 	}
@@ -58,13 +77,18 @@ func (c *topicRestoreCmd) Run() error {
 		return err
 	}
 	for i, log := range logs {
-		sent, err := produceLog(ctx, cl, log, partitions[i])
+		sent, err := produceRecords(ctx, cl, log.Records(), partitions[i])
 		fmt.Printf("Restored %d records to %s-%d.\n", sent, c.Topic, partitions[i])
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (c *topicRestoreCmd) dialProducer(ctx context.Context) (*kgo.Client, error) {
+	return c.Dial(ctx, kgo.DefaultProduceTopic(c.Topic), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ProducerBatchMaxBytes(c.BatchSize), kgo.MaxBufferedBytes(max(64<<20, int(c.BatchSize))))
 }
 
 // partitionsOfDirs returns the partition in the name of each directory.
@@ -110,9 +134,11 @@ func (c *topicRestoreCmd) checkTopic(ctx context.Context, cl *kgo.Client, partit
 	return nil
 }
 
-// produceLog produces the records of a log to a partition, and returns how many were acknowledged.
-func produceLog(ctx context.Context, cl *kgo.Client, log *logfiles.Log, partition int32) (sent int, err error) {
-	next, stop := iter.Pull2(log.Records())
+// produceRecords produces records to a partition, and returns how many were acknowledged.
+func produceRecords(
+	ctx context.Context, cl *kgo.Client, records iter.Seq2[*kgo.Record, error], partition int32,
+) (sent int, err error) {
+	next, stop := iter.Pull2(records)
 	defer stop()
 	return console.ProduceAll(ctx, cl, func() (*kgo.Record, error) {
 		r, err, ok := next()

@@ -104,6 +104,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Consumers of old records get errors.
+      - alert: OdradekBackupDamaged
+        expr: odradek_remote_damaged_ranges{job=~"odradek.*"} > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: Records are missing or damaged in the object store, and no broker has replaced them.
       - alert: OdradekBackupStale
         expr: odradek_remote_checkpoint_age_seconds{job=~"odradek.*"} > 900
         for: 5m

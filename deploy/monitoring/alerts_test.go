@@ -32,6 +32,7 @@ var alertValues = map[string]struct{ good, bad float64 }{
 	"OdradekStoreUnusable":      {1, 0},
 	"OdradekUploadsFail":        {0, 1},
 	"OdradekRemoteReadsFail":    {1, 100},
+	"OdradekBackupDamaged":      {0, 1},
 	"OdradekBackupStale":        {899, 901},
 	"OdradekShardsBusy":         {0.2, 0.05},
 	"OdradekConsumerLag":        {299, 301},

@@ -73,8 +73,8 @@ var odradekKeys = []Key{
 	},
 	{"odradek.remote.cache.bytes", long, new("268435456"), atLeast(0), Supported,
 		"Memory for records and indexes that were read from the object store."},
-	{"odradek.remote.delete.delay.ms", long, new("3600000"), atLeast(0), Supported,
-		"Least time for which objects of a topic are kept after their last use. A trial restore may read them."},
+	{"odradek.remote.delete.delay.ms", long, new("86400000"), atLeast(0), Supported,
+		"Time for which the object store keeps earlier checkpoints and their records, also those of deleted topics."},
 	{"odradek.remote.timeout.ms", long, new("60000"), atLeast(100), Supported,
 		"Time after which a request to the object store fails. It must suffice to upload 16 MiB."},
 	{

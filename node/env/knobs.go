@@ -66,7 +66,7 @@ type Knobs struct {
 	ListedNames        int           `json:",omitzero" small:"2..8"`
 	StoreLoads         int           `json:",omitzero" small:"1..3"`
 	StorePause         time.Duration `json:",omitzero" small:"10ms..100ms"`
-	FullSweepPeriod    time.Duration `json:",omitzero" small:"1s..3s"`
+	AuditPeriod        time.Duration `json:",omitzero" small:"1s..3s"`
 
 	// package broker
 	PartitionsPerPage  int32         `json:",omitzero" small:"1..4"`

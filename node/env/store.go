@@ -19,8 +19,8 @@ const (
 	PutObject
 	// DeleteObject: Key. A missing object is not an error.
 	DeleteObject
-	// ListObjects: Key, After, Len -> Names. It lists the objects in the directory Key, which ends with a slash, and
-	// below it. Names are relative to Key, sort after After, and ascend. They are fewer than Len only at the end.
+	// ListObjects: Key, After, Len -> Names, Sizes. It lists the objects in the directory Key, which ends with a slash,
+	// and below it. Names are relative to Key, sort after After, and ascend. They are fewer than Len only at the end.
 	ListObjects
 	// ListPrefixes: Key -> Names. It lists all subdirectories of the directory Key that contain an object, without
 	// slashes, ascending.
@@ -52,7 +52,8 @@ type StoreDone struct {
 	Data  []byte // owned by the machine
 	ETag  string
 	Names []string
-	Err   error // never contains a secret
+	Sizes []int64 // of the objects with these names, in bytes
+	Err   error   // never contains a secret
 }
 
 func (*Store) effect()    {}

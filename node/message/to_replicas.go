@@ -3,6 +3,7 @@ package message
 import (
 	"odradek/node/logdir"
 	"odradek/node/machine"
+	"odradek/node/meta"
 )
 
 // Replicas is the part of a shard's replicas that the controller uses.
@@ -53,6 +54,8 @@ func (m JournalsReplayed) Receive(s Replicas, _ int) { s.StartJournals(m.Dir) }
 type StoreChecked struct {
 	IsWritable   bool  // the store belongs to this cluster
 	SavedVersion int64 // it has the metadata up to this version
+
+	Damage []meta.RemoteDamage // must not be changed
 }
 
 // Receive starts a round of uploads and deletions.

@@ -2,6 +2,7 @@ package meta
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -32,7 +33,8 @@ type RemoteLog struct {
 	// IsDownloading means that the leader's log is incomplete, because it is being copied from the Backup.
 	IsDownloading bool
 	// IsRestored means that the last "odradek cluster recover" has found no replica, and continued at RestoredEnd. A
-	// Backup of group offsets has it only until they are lowered to these ends.
+	// Backup of group offsets has it only until they are lowered to these ends in the local log. RestoredEnd is then the
+	// offset after the lowered ones.
 	IsRestored  bool
 	RestoredEnd int64
 }
@@ -51,6 +53,19 @@ type RemoteObject struct {
 
 	IndexBytes int32  // size of the page, or of the index of the segment
 	Checksum   uint32 // CRC-32C of these bytes
+}
+
+// RemoteDamage is a range of records that a RemoteLog has, and that cannot be read from the store.
+type RemoteDamage struct {
+	Partition PartitionKey
+	From, To  int64  // the offsets [From, To)
+	Version   int64  // of the RemoteLog
+	Cause     string // the error of the first object
+}
+
+// Overlaps reports whether two ranges have a record in common.
+func (d RemoteDamage) Overlaps(other RemoteDamage) bool {
+	return d.Partition == other.Partition && d.From < other.To && other.From < d.To
 }
 
 // End returns the offset below which all records are uploaded or deleted.
@@ -81,6 +96,11 @@ func (t *Topic) HasTiered() bool {
 		}
 	}
 	return false
+}
+
+// HasRemoteRecords reports whether the store has records of the topic.
+func (t *Topic) HasRemoteRecords() bool {
+	return slices.ContainsFunc(t.Partitions, func(p Partition) bool { return t.RemoteLog(p.Index).HasRecords() })
 }
 
 // RemoteLogRecord replaces the RemoteLog of a partition (type 20000, not in Kafka).

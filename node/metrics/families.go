@@ -180,7 +180,9 @@ var (
 	RemoteSegments = define(Gauge, "kafka_server_brokertopicmetrics_remotelogmetadatacount",
 		"Segments that the store has of the partitions led here.", "topic")
 	RemoteFailingPartitions = define(Gauge, "odradek_remote_failing_partitions",
-		"Partitions led here whose last upload, deletion or restore has failed.")
+		"Partitions led here whose last upload, retention or restore has failed.")
+	RemoteDamagedRanges = define(Gauge, "odradek_remote_damaged_ranges",
+		"Ranges of records that are missing or damaged in the store, at most 100.")
 	RemoteStoreUsable = define(Gauge, "odradek_remote_store_usable",
 		"1 if the store answers and belongs to this cluster.")
 	RemoteCheckpointAge = define(Gauge, "odradek_remote_checkpoint_age_seconds",

@@ -35,6 +35,8 @@ type Partition struct {
 	Remote  meta.RemoteLog
 	// MissedStart is a log start that a new member of the ISR has missed, or 0. The records before it come back.
 	MissedStart int64
+	// Missing are the records of a restored partition that the store should have, and lacks.
+	Missing []meta.RemoteDamage
 }
 
 // elect rewrites the record of a partition. Its ISR becomes the most complete surviving replicas; the controller
@@ -47,7 +49,10 @@ func (d *decision) elect(r *meta.PartitionRecord) error {
 	r.Directories = append(slices.Clone(r.Directories), make([]env.UUID, len(r.Replicas))...)[:len(r.Replicas)]
 	replicas := append(slices.Clone(d.logs.byPartition[key]), d.emptyReplicas(r, d.logs.byPartition[key])...)
 	best := mostComplete(replicas)
-	outcome := Partition{topic, r.PartitionID, d.outcome(r, best), d.remoteLogOf(key), missedStart(r, best, replicas)}
+	outcome := Partition{
+		Topic: topic, Index: r.PartitionID, Outcome: d.outcome(r, best), Remote: d.remoteLogOf(key),
+		MissedStart: missedStart(r, best, replicas),
+	}
 	d.plan.Partitions = append(d.plan.Partitions, outcome)
 
 	epoch := max(r.LeaderEpoch, outcome.Remote.List.LastEpoch)

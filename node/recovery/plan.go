@@ -37,6 +37,8 @@ type Request struct {
 	Restore bool    // partitions without a surviving replica continue with what Store has
 	IsTrial bool    // the new cluster only reads Store, and the old one keeps it
 	Brokers []int32 // that get the restored partitions; none: those that had them
+
+	AllowsMissing bool // partitions are restored even if objects of Store are missing or damaged
 }
 
 // Plan is a new metadata log, and what the operator has to know about it.
@@ -56,6 +58,7 @@ type Plan struct {
 	UnknownTopics []string // their directories are left as they are
 
 	Head    *bucket.Head // of the store; nil: there is none
+	AsOf    int64        // the time of the checkpoint that is used, in ms
 	IsTrial bool
 }
 
@@ -84,6 +87,9 @@ type decision struct {
 	image   *meta.Image // the chosen copy, with what is added to it
 	isStale bool        // the logs of partitions are ahead of the chosen copy
 	plan    Plan
+
+	damage            map[meta.PartitionKey][]meta.RemoteDamage // of Store
+	keepsRestoredEnds bool                                      // see hasUnloweredOffsets
 }
 
 // Decide plans a recovery. The result does not depend on the order of the surveys.
@@ -107,7 +113,7 @@ func Decide(r Request) (*Plan, error) {
 	d.image = chosen.image
 	d.listVoters(chosen)
 	isUnused := chosen.node == r.Own && chosen.isUnusedRecovery()
-	err = cmp.Or(d.placeLog(chosen), d.addFeatures(), d.adoptLogs(), d.replaceBrokers(), d.rewriteRecords())
+	err = cmp.Or(d.placeLog(chosen), d.addFeatures(), d.adoptLogs(), d.replaceBrokers(), d.rewriteRecords(), d.checkDamage())
 	if err != nil {
 		return nil, err
 	}

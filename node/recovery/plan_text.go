@@ -101,8 +101,9 @@ func (p *Plan) describeStore(b *strings.Builder) {
 	}
 	if n, _ := p.partitionsWith(Restored); n > 0 {
 		fmt.Fprintf(b, "%d partitions are restored from the store, as of %s; empty internal ones are not listed:\n",
-			n, formatTime(p.Head.Time))
+			n, formatTime(p.AsOf))
 		p.describeRestored(b)
+		b.WriteString(p.describeMissing())
 		b.WriteString("Later records are lost, and new ones get their offsets. Group offsets beyond END are lowered.\n")
 	} else if n, _ := p.partitionsWith(Offline); n > 0 {
 		b.WriteString("To continue them with what the object store has, add --from with its URL.\n")
@@ -128,6 +129,20 @@ func (p *Plan) describeRestored(b *strings.Builder) {
 		}
 	}
 	_ = table.Flush() // a strings.Builder does not fail
+}
+
+// describeMissing returns lines about the records of restored partitions that the store lacks, or "".
+func (p *Plan) describeMissing() string {
+	var b strings.Builder
+	for _, x := range p.Partitions {
+		for _, d := range x.Missing {
+			fmt.Fprintf(&b, "  %s-%d: offsets %d to %d (%s)\n", x.Topic, x.Index, d.From, d.To-1, d.Cause)
+		}
+	}
+	if b.Len() == 0 {
+		return ""
+	}
+	return "These records are MISSING in the store:\n" + b.String()
 }
 
 func formatTime(ms int64) string {

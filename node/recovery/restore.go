@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"odradek/node/config"
@@ -19,31 +20,44 @@ import (
 
 // Store is what the object store has.
 type Store struct {
-	Head  *bucket.Head
-	Image *meta.Image
+	Head       *bucket.Head
+	Checkpoint bucket.Checkpoint // one of Head
+	Image      *meta.Image       // of Checkpoint
+	Damage     []meta.RemoteDamage
 }
 
 // storeNode stands for the store where a node id is expected.
 const storeNode = -1
 
-// ReadStore reads the latest checkpoint. It returns nil if the node has no store, or that has no head.
+// ReadStore reads the newest checkpoint, and checks that its objects exist. It returns nil if the node has no store, or
+// that has no head.
 func ReadStore(t *env.Task, b *config.Broker) (*Store, error) {
+	return ReadStoreAsOf(t, b, math.MaxInt64)
+}
+
+// ReadStoreAsOf is ReadStore for the last checkpoint that was made until a time, in ms.
+func ReadStoreAsOf(t *env.Task, b *config.Broker, time int64) (*Store, error) {
 	if !b.HasStore() {
 		return nil, nil
 	}
-	head, err := bucket.ReadHead(t, requestsOf(b))
+	scanner := tier.Scanner{Task: t, Requests: requestsOf(b)}
+	head, err := bucket.ReadHead(t, scanner.Requests)
 	if head == nil {
 		return nil, err
 	}
-	image, err := head.ReadCheckpoint(t, requestsOf(b))
-	if errors.Is(err, env.ErrNoObject) {
-		err = fmt.Errorf("%w. If the old cluster is running, it has just replaced it: repeat the command", err)
+	s := &Store{Head: head}
+	s.Checkpoint, s.Image, err = head.ReadAsOf(scanner, time)
+	if err == nil {
+		s.Damage, err = (&bucket.Verifier{Scanner: scanner, Image: s.Image}).Run(nil)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &Store{head, image}, nil
+	return s, nil
 }
+
+// isEarlier reports whether the store has a later checkpoint than the one that is restored.
+func (s *Store) isEarlier() bool { return s != nil && s.Checkpoint.Version < s.Head.Version }
 
 func requestsOf(b *config.Broker) tier.Requests {
 	return tier.Requests{Timeout: b.Duration(config.OdradekRemoteTimeoutMs)}
@@ -63,7 +77,7 @@ func (p *Plan) takeOverStore(t *env.Task, b *config.Broker) error {
 
 // storeSource returns the checkpoint as a copy of the metadata.
 func (d *decision) storeSource() source {
-	at := d.Store.Head.Source
+	at := d.Store.Checkpoint.Source
 	history := quorum.History{Identity: at.Identity, Epochs: []quorum.Epoch{at.Epoch}}
 	c := &Copy{
 		Path: d.Config.Text(config.OdradekRemoteURL),
@@ -84,12 +98,20 @@ func (d *decision) checkStore() error {
 	case len(d.Brokers) > 0 && d.Config.IsBroker() && !slices.Contains(d.Brokers, d.Own.NodeID):
 		return fmt.Errorf("--brokers lacks this broker, which has node.id=%d", d.Own.NodeID)
 	case d.Store == nil:
+	case d.Store.isEarlier() && len(d.logs.topics) > 0 && !d.Force:
+		return errors.New("the nodes have records that are newer than this checkpoint, and may have deleted others " +
+			"that it lacks. Empty their directories to go back to that time, or add --force to accept gaps")
 	case id != "" && id != d.Store.Head.ClusterID:
 		return fmt.Errorf("%s has cluster %.100s, and the nodes or their cluster.id have %s. "+
 			"Correct the settings, or empty the directories of nodes that were started as a new cluster",
 			url, d.Store.Head.ClusterID, id)
 	default:
 		d.plan.ClusterID, d.plan.Head, d.plan.IsTrial = d.Store.Head.ClusterID, d.Store.Head, d.IsTrial
+		d.plan.AsOf, d.keepsRestoredEnds = d.Store.Checkpoint.Time, d.Restore && d.Store.hasUnloweredOffsets()
+		d.damage = map[meta.PartitionKey][]meta.RemoteDamage{}
+		for _, damage := range d.Store.Damage {
+			d.damage[damage.Partition] = append(d.damage[damage.Partition], damage)
+		}
 	}
 	return nil
 }
@@ -155,15 +177,57 @@ func (d *decision) remoteLogOf(key meta.PartitionKey) meta.RemoteLog {
 	}
 	isComplete := func(x replica) bool { return x.End >= l.End() }
 	l.IsDownloading = chosen.IsDownloading && !slices.ContainsFunc(d.logs.byPartition[key], isComplete)
-	l.IsRestored, l.RestoredEnd = false, 0
+	if !d.keepsRestoredEnds {
+		l.IsRestored, l.RestoredEnd = false, 0
+	}
+	if d.Store.isEarlier() {
+		l.Version = d.plan.Log.Offset // so that the objects are deleted that were uploaded after the checkpoint
+	}
 	return l
+}
+
+// hasUnloweredOffsets reports whether a backup has offsets of groups that the last restore had to lower, and not yet
+// the lowered ones. The ends of that restore then still count: the offsets after them belong to other records now.
+func (s *Store) hasUnloweredOffsets() bool {
+	for _, name := range []string{meta.OffsetsTopic, meta.ShareStateTopic} {
+		t := cmp.Or(s.Image.Topic(name), &meta.Topic{})
+		for _, p := range t.Partitions {
+			if l := t.RemoteLog(p.Index); l.HasRecords() && (l.IsRestored || l.End() < l.RestoredEnd) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// skipDamage lets the remote log of a restored partition begin after records that the store lacks. A tiered log keeps
+// a gap in its middle: its readers get errors there, and the objects can be put back.
+func (d *decision) skipDamage(key meta.PartitionKey, outcome *Partition) {
+	for _, damage := range d.damage[key] {
+		outcome.Missing = append(outcome.Missing, damage)
+		if l := &outcome.Remote; l.Kind == meta.Backup || damage.From <= l.Start {
+			l.Start = max(l.Start, damage.To)
+		}
+	}
+}
+
+// checkDamage returns an error if a restored partition lacks records, unless the request allows that.
+func (d *decision) checkDamage() error {
+	if missing := d.plan.describeMissing(); missing != "" && !d.AllowsMissing {
+		return fmt.Errorf("%sPut the objects back, choose another checkpoint with --as-of, "+
+			"or restore the rest with --allow-missing", missing)
+	}
+	return nil
 }
 
 // restore lets a partition without a surviving replica continue with what the store has. One replica becomes
 // the leader, and notices that it has to restore its log.
 func (d *decision) restore(r *meta.PartitionRecord, outcome *Partition) {
 	outcome.Outcome = Restored
-	outcome.Remote.IsRestored, outcome.Remote.RestoredEnd = true, outcome.Remote.End()
+	d.skipDamage(meta.PartitionKey{Topic: r.TopicID, Index: r.PartitionID}, outcome)
+	if l := &outcome.Remote; !l.IsRestored || l.End() < l.RestoredEnd {
+		l.IsRestored, l.RestoredEnd = true, l.End()
+	}
 	r.Replicas = slices.DeleteFunc(r.Replicas, func(id int32) bool { return slices.Contains(r.Removing, id) })
 	if len(d.Brokers) > 0 {
 		r.Replicas = r.Replicas[:min(len(r.Replicas), len(d.Brokers))]

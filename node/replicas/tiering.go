@@ -41,13 +41,10 @@ type tieringStatus struct {
 	unsaved      *meta.RemoteLog // a later one, or nil; it is kept until it is saved, however many follow
 	unsavedSince int64           // a version of the metadata that has unsaved
 
-	// Objects outlive their use for odradek.remote.delete.delay.ms, because a trial restore may read them.
-	aged, aging *meta.RemoteLog // versions that were saved that long ago, and at agingSince
-	agingSince  time.Duration
-	sweeper     tier.Sweeper
+	damage   []meta.RemoteDamage // that the head lists
+	repaired []meta.RemoteDamage // the last damage of which all was uploaded again that the log has
 
 	waitingSince time.Duration // since when there are records to upload; 0: there are none
-	nextCheck    time.Duration // of a backup
 	hasFailed    bool          // the last job
 }
 
@@ -72,14 +69,17 @@ func (x *tiering) configure() {
 func (s *Set) StoreChecked(m message.StoreChecked) {
 	x := s.tiering
 	x.isWritable = m.IsWritable
-	delay := s.shard.staticConfig.Duration(config.OdradekRemoteDeleteDelayMs)
+	damage := map[meta.PartitionKey][]meta.RemoteDamage{}
+	for _, d := range m.Damage {
+		damage[d.Partition] = append(damage[d.Partition], d)
+	}
 	for _, r := range s.All() {
 		isRemote := r.remote.Version > 0 || r.remote.Kind != meta.NotRemote || r.topic.remoteKind() != meta.NotRemote
 		if !m.IsWritable || !isRemote || !r.Leads() || !r.hasLogBounds() {
 			continue
 		}
 		r.ensureTiering().noteSaved(r.remote, r.remoteSince, m.SavedVersion)
-		r.tiering.age(s.Now.Mono, delay)
+		r.tiering.damage = damage[r.key]
 		x.enqueueIfDue(r)
 	}
 	x.startJobs()
@@ -88,8 +88,7 @@ func (s *Set) StoreChecked(m message.StoreChecked) {
 // ensureTiering returns the status of the replica in its leader epoch.
 func (r *Replica) ensureTiering() *tieringStatus {
 	if epoch := r.partition.State().LeaderEpoch; r.tiering == nil || r.tiering.epoch != epoch {
-		none := &meta.RemoteLog{}
-		r.tiering = &tieringStatus{epoch: epoch, saved: none, aged: none, aging: none}
+		r.tiering = &tieringStatus{epoch: epoch, saved: &meta.RemoteLog{}}
 	}
 	return r.tiering
 }
@@ -104,16 +103,6 @@ func (s *tieringStatus) noteSaved(current *meta.RemoteLog, since, version int64)
 		s.unsaved, s.unsavedSince = current, since
 	case s.unsavedSince <= version:
 		s.saved, s.unsaved, s.unsavedSince = s.unsaved, current, since
-	}
-}
-
-// age passes a saved version to the sweeper after a delay.
-func (s *tieringStatus) age(now, delay time.Duration) {
-	if s.aging == s.aged {
-		s.aging, s.agingSince = s.saved, now
-	}
-	if now-s.agingSince >= delay {
-		s.aged = s.aging
 	}
 }
 
@@ -209,7 +198,7 @@ func (w *warnings) add(r *Replica, err error) {
 	w.next = s.Now.Mono + warningPeriod
 	advice := "It is tried again"
 	switch {
-	case !errors.Is(err, env.ErrNoObject) && !errors.Is(err, tier.ErrDamaged):
+	case !tier.IsDamage(err):
 	case r.remote.Kind == meta.Backup:
 		advice = "If this lasts, put the object back, or give up the backup with remote.log.copy.disable=true"
 	default:

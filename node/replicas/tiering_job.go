@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -11,6 +12,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/storage"
 	"odradek/node/tier"
 	"odradek/node/wire"
 )
@@ -40,10 +42,9 @@ var tieringSteps = []struct {
 }{
 	{"local records before the start are not deleted", (*tieringJob).isLocalStartBehind, (*tieringJob).advanceLocal},
 	{"the remote log is not dropped", (*tieringJob).hasOtherKind, (*tieringJob).drop},
+	{"damaged objects are not replaced", (*tieringJob).isRepairDue, (*tieringJob).repair},
 	{"retention in the store has failed", (*tieringJob).isTrimDue, (*tieringJob).trim},
 	{"an upload has failed; its records stay on the disks", (*tieringJob).isUploadDue, (*tieringJob).upload},
-	{"the backup cannot be checked", (*tieringJob).isCheckDue, (*tieringJob).checkBackup},
-	{"unused objects are not deleted", (*tieringJob).isSweepDue, (*tieringJob).sweep},
 }
 
 // isDue reports whether run has something to do. It needs neither the store nor an open log.
@@ -240,37 +241,68 @@ func (j *tieringJob) trim() error {
 	return nil
 }
 
-// backupCheckPeriod is how often a leader checks that the objects of a backup exist. Nothing else reads them.
-const backupCheckPeriod = time.Hour
-
-func (j *tieringJob) isCheckDue() bool {
-	isBackup := j.kind == meta.Backup && j.r.remote.Kind == meta.Backup && j.r.remote.HasRecords()
-	return isBackup && j.r.s.Now.Mono >= j.r.tiering.nextCheck
+func (j *tieringJob) isRepairDue() bool {
+	r := j.r
+	isUploading := r.remote.Kind == j.kind && r.remote.HasRecords() && !r.topic.config.Tiering.IsCopyDisabled
+	return isUploading && len(r.tiering.damage) > 0 && !slices.Equal(r.tiering.damage, r.tiering.repaired)
 }
 
-func (j *tieringJob) checkBackup() error {
-	err := j.replaceIfUnusable(j.tiering.logOf(j.r, j.r.remote, j.t).CheckObjects())
+// repair uploads the records again that are damaged in the store, as far as the local log has them.
+func (j *tieringJob) repair() (err error) {
+	status := j.r.tiering
+	damage := status.damage
+	if j.kind == meta.Tiered {
+		err = j.replaceDamaged(damage)
+	} else if damage[0].Version > j.r.remote.Oldest.Version { // otherwise it was replaced after the audit
+		err = j.replaceIfUnusable(fmt.Errorf("%s: %w", damage[0].Cause, tier.ErrDamaged))
+	}
 	if err == nil {
-		j.r.tiering.nextCheck = j.t.Now().Mono + cmp.Or(j.t.Out().Knobs.FullSweepPeriod, backupCheckPeriod)
+		status.repaired = damage
+	}
+	return err
+}
+
+// replaceDamaged is repair for a tiered log.
+func (j *tieringJob) replaceDamaged(damage []meta.RemoteDamage) error {
+	r := j.r
+	if err := cmp.Or(j.openLog(), j.checkWritable()); err != nil {
+		return err
+	}
+	old, from := r.remote, r.log.Start()
+	if r.partition.LastStable() < old.End() {
+		return storage.ErrBusy
+	}
+	remote, version := j.tiering.logOf(r, old, j.t), r.s.shard.image.Version()
+	w, isChanged := tier.NewUnreadWriter(remote, version), false
+	sourceOf := func(from, to int64) tier.Source { return &uploadSource{job: j, from: from, end: to, isWhole: true} }
+	for _, d := range damage {
+		isReplaced, err := w.Replace(d, from, sourceOf)
+		if err != nil {
+			return err
+		}
+		isChanged = isChanged || isReplaced
+	}
+	if !isChanged {
+		return nil
+	}
+	next, err := w.Finish(old.Kind)
+	err = cmp.Or(err, j.checkWritable())
+	if err == nil {
+		err = j.commit(next)
+	}
+	if err == nil {
+		j.t.Out().LogLimited(env.Info, "%s: records that were damaged in the store are uploaded again", r.files.name)
 	}
 	return err
 }
 
 // replaceIfUnusable replaces a backup with a missing or damaged object. It returns other errors.
 func (j *tieringJob) replaceIfUnusable(err error) error {
-	if j.r.remote.Kind == meta.Backup && (errors.Is(err, env.ErrNoObject) || errors.Is(err, tier.ErrDamaged)) {
+	if j.r.remote.Kind == meta.Backup && tier.IsDamage(err) {
 		j.t.Out().LogLimited(env.Warn, "%s: %v. The backup is uploaded again", j.r.files.name, err)
 		return j.uploadBackupAgain()
 	}
 	return err
-}
-
-func (j *tieringJob) isSweepDue() bool {
-	return j.r.tiering.sweeper.IsDue(j.r.s.Now.Mono, j.r.tiering.aged)
-}
-
-func (j *tieringJob) sweep() error {
-	return j.r.tiering.sweeper.Run(j.tiering.logOf(j.r, j.r.tiering.aged, j.t))
 }
 
 // deleteRecords deletes the records before an offset in both tiers, without a request to the store. The remote start

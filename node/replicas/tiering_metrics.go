@@ -67,8 +67,6 @@ func addRemote(out *machine.Scrape, topic string, z *remoteSizes, t *tier.Traffi
 	out.Add(metrics.RemoteFetchBytes, t.Fetch.Bytes, topic)
 	out.Add(metrics.RemoteFetchRequests, t.Fetch.Requests, topic)
 	out.Add(metrics.RemoteFetchErrors, t.Fetch.Errors, topic)
-	out.Add(metrics.RemoteDeleteRequests, t.Delete.Requests, topic)
-	out.Add(metrics.RemoteDeleteErrors, t.Delete.Errors, topic)
 	out.Add(metrics.RemoteCopyLagBytes, z.lagBytes, topic)
 	out.Add(metrics.RemoteCopyLagSegments, z.lagSegments, topic)
 	out.Add(metrics.RemoteLogSize, z.bytes, topic)

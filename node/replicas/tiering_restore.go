@@ -121,6 +121,9 @@ func (j *tieringJob) downloadBackup() error {
 	if err := d.Run(); err != nil {
 		return err
 	}
+	if d.Offsets != nil {
+		next.RestoredEnd = r.log.End()
+	}
 	j.t.Out().LogLimited(env.Info, "%s: the records before offset %d are restored from the store",
 		r.files.name, remote.End())
 	return j.commit(next)

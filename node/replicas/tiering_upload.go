@@ -46,7 +46,8 @@ func (j *tieringJob) isOverdue() bool {
 	waited := r.s.Now.Mono - r.tiering.waitingSince
 	localMs := r.topic.config.Tiering.LocalRetentionMs
 	isExpired := j.kind == meta.Tiered && localMs >= 0 && waited.Milliseconds() >= localMs
-	return isExpired || waited >= r.s.shard.staticConfig.Duration(config.OdradekRemoteUploadIntervalMs)
+	hasLoweredOffsets := j.kind == meta.Backup && r.remote.End() < r.remote.RestoredEnd // see meta.RemoteLog
+	return isExpired || hasLoweredOffsets || waited >= r.s.shard.staticConfig.Duration(config.OdradekRemoteUploadIntervalMs)
 }
 
 // uploadEnd returns the offset up to which a tiered log is uploaded now.
@@ -149,13 +150,14 @@ type uploadSource struct {
 	from, end int64
 	purgeID   uint64 // with which a backup is read, see storage.Log.PurgeID
 	bytes     int64  // read so far
+	isWhole   bool   // it does not end after commitBytes
 }
 
 // Remaining implements tier.Source.
 func (u *uploadSource) Remaining(from int64) int64 {
 	r := u.job.r
 	isEnough := u.job.kind == meta.Tiered && u.bytes >= cmp.Or(r.s.Out.Knobs.RemoteCommitBytes, commitBytes)
-	if from >= u.end || isEnough {
+	if from >= u.end || (isEnough && !u.isWhole) {
 		return 0
 	}
 	for s := range r.log.Reader().SegmentsFrom(from) {

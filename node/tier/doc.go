@@ -16,12 +16,12 @@
 //	Writer puts new objects, and reads them back
 //	  -> the controller commits the new RemoteLog, if it is based on the current one
 //	    -> package bucket uploads metadata that contain it: it is *saved*, a restore would use it or a later one
-//	      -> replicas delete what it has, and the Sweeper deletes the objects that it lacks
+//	      -> replicas delete what it has; package bucket deletes the objects that it lacks, after a delay
 //
 // The name of an object has the metadata version that its writer had replayed. If a RemoteLog with a higher version
 // lacks the object, all later ones do. So a deposed leader or a late request can delete nothing that is needed.
 //
 // Client (client.go) sends the requests of one machine and has its cache. Log (log.go) finds segments and blocks,
 // and serves reads and lookups. Download copies a backup back into a local log. Package replicas decides when each of
-// them runs.
+// them runs. Scanner (scan.go) reads the store as a whole, for package bucket and for commands.
 package tier

@@ -3,7 +3,6 @@ package tier
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"sort"
 	"time"
 
@@ -38,6 +37,16 @@ type span struct {
 }
 
 func (s *span) key() itemKey { return itemKey{s.object.Version, s.object.Nonce, s.position} }
+
+func pageSpan(page *meta.RemoteObject) span {
+	decode := func(b []byte, o *meta.RemoteObject) (any, error) { return DecodePage(b, o) }
+	return span{page, 0, page.IndexBytes, page.Checksum, decode}
+}
+
+func indexSpan(segment *meta.RemoteObject) span {
+	decode := func(b []byte, o *meta.RemoteObject) (any, error) { return decodeIndex(b, o) }
+	return span{segment, segment.Bytes, segment.IndexBytes, segment.Checksum, decode}
+}
 
 func blockSpan(segment *meta.RemoteObject, b *block) span {
 	asIs := func(b []byte, _ *meta.RemoteObject) (any, error) { return b, nil }
@@ -114,13 +123,11 @@ func (l *Log) await(x *item) error {
 
 // page returns the objects that a page lists. They must not be changed.
 func (l *Log) page(o *meta.RemoteObject) ([]meta.RemoteObject, error) {
-	decode := func(b []byte, o *meta.RemoteObject) (any, error) { return DecodePage(b, o) }
-	return get[[]meta.RemoteObject](l, span{o, 0, o.IndexBytes, o.Checksum, decode})
+	return get[[]meta.RemoteObject](l, pageSpan(o))
 }
 
 func (l *Log) index(segment *meta.RemoteObject) (*index, error) {
-	decode := func(b []byte, o *meta.RemoteObject) (any, error) { return decodeIndex(b, o) }
-	return get[*index](l, span{segment, segment.Bytes, segment.IndexBytes, segment.Checksum, decode})
+	return get[*index](l, indexSpan(segment))
 }
 
 // batches returns the bytes of a block. They must not be changed.
@@ -148,41 +155,4 @@ func (l *Log) search(isAtOrAfter func(*meta.RemoteObject) bool) (*meta.RemoteObj
 // segmentAt returns the first segment that ends after an offset, or nil.
 func (l *Log) segmentAt(offset int64) (*meta.RemoteObject, error) {
 	return l.search(func(o *meta.RemoteObject) bool { return o.End > offset })
-}
-
-// contains reports whether an object is a part of the log.
-func (l *Log) contains(n Name) (bool, error) {
-	for o := &l.List; o.Base <= n.Base && n.Base < o.End; {
-		if (Name{o.Version, o.Base, o.Nonce}) == n {
-			return true, nil
-		}
-		if o.Level <= 0 {
-			break
-		}
-		objects, err := l.page(o)
-		if err != nil {
-			return false, err
-		}
-		o = &objects[sort.Search(len(objects)-1, func(i int) bool { return objects[i].End > n.Base })]
-	}
-	return false, nil
-}
-
-// CheckObjects returns an error that wraps env.ErrNoObject if an object of the log is missing. It needs a Task, and
-// lists all keys of the partition.
-func (l *Log) CheckObjects() error {
-	dir := dirOf(l.Key)
-	names, err := l.Requests.ListAll(l.Task, dir)
-	for left := []meta.RemoteObject{l.List}; err == nil && len(left) > 0; left = left[1:] {
-		key := KeyOf(l.Key, &left[0])
-		if _, exists := slices.BinarySearch(names, key[len(dir):]); !exists {
-			return fmt.Errorf("%s: %w", key, env.ErrNoObject)
-		}
-		if left[0].Level > 0 {
-			var objects []meta.RemoteObject
-			objects, err = l.page(&left[0])
-			left = append(left, objects...)
-		}
-	}
-	return err
 }

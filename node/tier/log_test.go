@@ -92,18 +92,44 @@ func (f *fixture) upload(start int64, isCommitted bool) error {
 	return err
 }
 
-// keysBelow returns the keys of an object and of those that it lists.
-func (f *fixture) keysBelow(o *meta.RemoteObject) (keys []string) {
-	if o.Segments == 0 {
-		return nil
-	}
-	if o.Level > 0 {
-		objects, _ := f.log.page(o)
-		for _, child := range objects {
-			keys = append(keys, f.keysBelow(&child)...)
+// rangeSource is the batches of a fixture before an offset.
+type rangeSource struct {
+	*fixture
+	end int64
+}
+
+func (s rangeSource) Remaining(from int64) int64 { return 100 * (s.end - from) }
+
+func (s rangeSource) Read(_ *env.Task, dst []byte, from int64, _ int) (storage.Verified, error) {
+	return storage.Verified{Buffer: append(dst, s.batches[from]...), End: from + 1}, nil
+}
+
+// loseAndReplace deletes a page or a segment of the log, uploads its records again, and reads all objects.
+func (f *fixture) loseAndReplace(rng *rand.Rand) error {
+	s, all := Scanner{f.log.Task, f.log.Requests}, []meta.RemoteObject(nil)
+	read := func(o *meta.RemoteObject, err error) error {
+		all = append(all, *o)
+		if o.Level == 0 {
+			_, err = s.ReadSegment(f.log.Key, o)
 		}
+		return err
 	}
-	return append(keys, KeyOf(f.log.Key, o))
+	if err := s.Walk(f.log.Key, &f.log.List, read); err != nil {
+		return err
+	}
+	lost := all[rng.IntN(len(all))]
+	f.w.Store.Set(KeyOf(f.log.Key, &lost), nil)
+	f.emptyCache()
+	w := NewUnreadWriter(f.log, f.log.Version)
+	damage := meta.RemoteDamage{From: max(lost.Base, f.log.Start), To: lost.End, Version: f.log.Version}
+	_, err := w.Replace(damage, 0, func(_, to int64) Source { return rangeSource{f, to} })
+	if err != nil {
+		return err
+	}
+	next, err := w.Finish(meta.Tiered)
+	next.Version++
+	f.log.RemoteLog = &next
+	return errors.Join(err, s.Walk(f.log.Key, &next.List, read))
 }
 
 // check compares a read, and the lookups by time and by epoch, with the batches.
@@ -140,11 +166,11 @@ func (f *fixture) check(rng *rand.Rand) error {
 	return nil
 }
 
-func TestARemoteLogEqualsItsBatchesAndLeavesNoGarbage(t *testing.T) {
+func TestARemoteLogEqualsItsBatchesAfterUploadsAndRepairs(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type change struct {
-			Records, Deleted uint8
-			FailsOnce        bool
+			Records, Deleted       uint8
+			FailsOnce, LosesObject bool
 		}
 		changes := rapid.SliceOfN(rapid.Make[change](), 1, 15).Draw(t, "changes")
 		rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))
@@ -153,7 +179,7 @@ func TestARemoteLogEqualsItsBatchesAndLeavesNoGarbage(t *testing.T) {
 			RemoteBlockBytes: 1, RemoteSegmentBytes: rapid.IntRange(1, 400).Draw(t, "bytes"),
 		}
 		err := runFixture(knobs, func(f *fixture) (err error) {
-			sweeper, epoch := Sweeper{}, int32(1)
+			epoch := int32(1)
 			for _, c := range changes {
 				for range 1 + c.Records%32 {
 					epoch += max(rng.Int32N(9)-6, 0)
@@ -164,16 +190,12 @@ func TestARemoteLogEqualsItsBatchesAndLeavesNoGarbage(t *testing.T) {
 					err = f.upload(start, false)
 				}
 				err = errors.Join(err, f.upload(start, true))
-				for err == nil && sweeper.IsDue(f.Now.Mono, f.log.RemoteLog) {
-					err = sweeper.Run(f.log)
+				if c.LosesObject {
+					err = errors.Join(err, f.loseAndReplace(rng))
 				}
 				f.emptyCache()
 				if err := errors.Join(err, f.check(rng)); err != nil {
 					return err
-				}
-				want := slices.Sorted(slices.Values(f.keysBelow(&f.log.List)))
-				if got := f.w.Store.Keys(""); !slices.Equal(got, want) {
-					return fmt.Errorf("the store has %v, and the log needs %v", got, want)
 				}
 			}
 			return nil

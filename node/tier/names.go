@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"odradek/node/env"
 	"odradek/node/meta"
 )
 
@@ -23,11 +24,21 @@ func dirOf(p meta.PartitionKey) string { return fmt.Sprintf("%s%v/%d/", TopicsDi
 
 // KeyOf returns the key of an object.
 func KeyOf(p meta.PartitionKey, o *meta.RemoteObject) string {
-	dir := segmentsDir
-	if o.Level > 0 {
-		dir = pagesDir
+	return dirOf(p) + subdirOf(o.Level > 0) + Name{o.Version, o.Base, o.Nonce}.String()
+}
+
+func subdirOf(isPage bool) string {
+	if isPage {
+		return pagesDir
 	}
-	return dirOf(p) + dir + Name{o.Version, o.Base, o.Nonce}.String()
+	return segmentsDir
+}
+
+// parsePartition returns the partition with these parts of a key. It is meaningless if they are of another program.
+func parsePartition(topic, index string) meta.PartitionKey {
+	id, _ := env.ParseUUID(topic)
+	n, _ := strconv.ParseInt(index, 10, 32)
+	return meta.PartitionKey{Topic: id, Index: int32(n)}
 }
 
 // Name is the last part of a key. See meta.RemoteObject for its fields.

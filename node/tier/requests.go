@@ -63,9 +63,14 @@ func (r Requests) Create(t *env.Task, key string, data []byte) error {
 
 // List returns the next names in a directory, and whether they are the last ones.
 func (r Requests) List(t *env.Task, dir, after string) (names []string, isLast bool, err error) {
+	done, isLast, err := r.list(t, dir, after)
+	return done.Names, isLast, err
+}
+
+func (r Requests) list(t *env.Task, dir, after string) (done *env.StoreDone, isLast bool, err error) {
 	limit := cmp.Or(t.Out().Knobs.ListedNames, listedNames)
-	done, err := r.Do(t, env.Store{Kind: env.ListObjects, Key: dir, After: after, Len: limit})
-	return done.Names, len(done.Names) < limit, err
+	done, err = r.Do(t, env.Store{Kind: env.ListObjects, Key: dir, After: after, Len: limit})
+	return done, len(done.Names) < limit, err
 }
 
 // ListAll returns all names in a directory that has few.
@@ -82,15 +87,15 @@ func (r Requests) ListAll(t *env.Task, dir string) (all []string, _ error) {
 	}
 }
 
-// Delete deletes objects of a directory, several at a time.
-func (r Requests) Delete(t *env.Task, dir string, names []string) error {
+// Delete deletes objects, several at a time.
+func (r Requests) Delete(t *env.Task, keys []string) error {
 	var deletes group
-	for _, name := range names {
+	for _, key := range keys {
 		if err := deletes.await(t, parallelDeletes-1); err != nil {
 			break
 		}
 		deletes.start(t, func(t *env.Task) error {
-			_, err := r.Do(t, env.Store{Kind: env.DeleteObject, Key: dir + name})
+			_, err := r.Do(t, env.Store{Kind: env.DeleteObject, Key: key})
 			for _, traffic := range r.Traffic {
 				traffic.Delete.add(0, err)
 			}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"odradek/node/meta"
+	"odradek/node/storage"
 	"odradek/node/storage/diskio"
 )
 
@@ -29,10 +30,15 @@ func NewWriter(l *Log, version, start int64) (*Writer, error) {
 		return w, nil // without a request, so that DeleteRecords gets rid of a damaged list
 	}
 	w.root = []meta.RemoteObject{l.List}
-	if err := w.expandFirst(); err != nil {
+	if err := w.expand(0); err != nil {
 		return nil, err
 	}
 	return w, nil
+}
+
+// NewUnreadWriter is NewWriter for Replace. It reads no page yet, because the root page may be the damaged object.
+func NewUnreadWriter(l *Log, version int64) *Writer {
+	return &Writer{log: l, version: version, start: l.Start, root: []meta.RemoteObject{l.List}}
 }
 
 // NewEmptyWriter is NewWriter for a version that keeps nothing.
@@ -40,13 +46,42 @@ func NewEmptyWriter(l *Log, version, start int64) *Writer {
 	return &Writer{log: l, version: version, start: start}
 }
 
-// expandFirst replaces the first entry of the root, a page, by its entries.
-func (w *Writer) expandFirst() error {
-	objects, err := w.log.page(&w.root[0])
+// expand replaces an entry of the root, a page, by its entries.
+func (w *Writer) expand(at int) error {
+	objects, err := w.log.page(&w.root[at])
 	if err == nil {
-		w.root = slices.Concat(objects, w.root[1:])
+		w.root = slices.Concat(w.root[:at], objects, w.root[at+1:])
 	}
 	return err
+}
+
+// Replace uploads the damaged objects again that lie at or after an offset. sourceOf returns the records of a range.
+// It reports whether there were any. Objects that are newer than the report of the damage have replaced others already.
+func (w *Writer) Replace(d meta.RemoteDamage, from int64, sourceOf func(from, to int64) Source) (bool, error) {
+	isChanged := false
+	for at := 0; at < len(w.root); at++ {
+		o := w.root[at]
+		base := max(o.Base, w.start)
+		switch {
+		case o.End <= max(d.From, from, w.start) || base >= d.To:
+		case base >= max(d.From, from) && o.End <= d.To && o.Version < d.Version:
+			later := slices.Clone(w.root[at+1:])
+			w.root = w.root[:at]
+			end, err := w.Upload(sourceOf(base, o.End), base)
+			if err != nil || end != o.End {
+				return false, cmp.Or(err, storage.ErrBusy)
+			}
+			at, w.root, isChanged = len(w.root)-1, append(w.root, later...), true
+		case o.Level > 0:
+			err := w.expand(at)
+			if err == nil {
+				at--
+			} else if !IsDamage(err) {
+				return false, err
+			}
+		}
+	}
+	return isChanged, nil
 }
 
 // Retention says which of the oldest segments may be deleted.
@@ -71,7 +106,7 @@ func (w *Writer) Trim(r Retention) error {
 		case first.Level == 0:
 			return nil
 		default:
-			if err := w.expandFirst(); err != nil {
+			if err := w.expand(0); err != nil {
 				return err
 			}
 		}

@@ -22,6 +22,6 @@ func (x *Checker) restored(im *meta.Image) {
 			p.remote.deletable = p.remote.restoredEnd
 		}
 	}
-	x.store.checkpoint = im
+	x.store.checkpoints = []checkpointView{{image: im}}
 	x.w.Store.OnChange = x.storeChanged
 }

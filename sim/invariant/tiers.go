@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"odradek/node/meta"
@@ -14,14 +15,19 @@ import (
 
 // Every committed record above the log start is in at least one tier, for the cluster and for a restore:
 //
-//   - The objects that the newest metadata or the checkpoint name exist, and have the committed batches.
+//   - The objects that the newest metadata or any checkpoint of the head name exist, and have the committed batches.
 //   - A replica of a tiered topic deletes only what the checkpoint has, or what is deleted in both tiers.
 
 // storeView is what the Checker knows about the object store.
 type storeView struct {
-	checkpoint *meta.Image                    // nil: there is none
-	version    int64                          // of the checkpoint
-	seen       map[string][]meta.RemoteObject // the objects that were checked, by key, with the entries of pages
+	checkpoints []checkpointView               // that the head lists, the oldest first
+	seen        map[string][]meta.RemoteObject // the objects that were checked, by key, with the entries of pages
+}
+
+// checkpointView is a checkpoint with its metadata.
+type checkpointView struct {
+	bucket.Checkpoint
+	image *meta.Image
 }
 
 // remoteView is what the Checker knows about the remote log of a partition.
@@ -142,15 +148,22 @@ func (x *Checker) storeChanged(key string) error {
 	}
 	name, _ := tier.ParseName(key)
 	x.count(RemoteDeletions, true)
-	if !strings.HasPrefix(key, tier.TopicsDir) && name.Version == x.store.version {
-		return fmt.Errorf("needed-object-deleted: the head names %s", key)
+	for _, c := range x.store.checkpoints {
+		if c.Key == key {
+			return fmt.Errorf("needed-object-deleted: the head names %s", key)
+		}
 	}
 	for _, p := range x.inOrder {
+		if !strings.HasPrefix(key, tier.TopicsDir+p.topic.String()) {
+			continue
+		}
 		if x.topicExists(p) && x.names(p, &p.remote.newest.List, name) {
 			return p.violation("needed-object-deleted", "the metadata name %s", key)
 		}
-		if t := x.store.checkpoint.TopicByID(p.topic); t != nil && x.names(p, &t.RemoteLog(p.index).List, name) {
-			return p.violation("needed-object-deleted", "the checkpoint names %s", key)
+		for _, c := range x.store.checkpoints {
+			if t := c.image.TopicByID(p.topic); t != nil && x.names(p, &t.RemoteLog(p.index).List, name) {
+				return p.violation("needed-object-deleted", "the checkpoint %s names %s", c.Key, key)
+			}
 		}
 	}
 	return nil
@@ -162,15 +175,28 @@ func (x *Checker) checkHead(data []byte) error {
 	if err != nil {
 		return fmt.Errorf("object-damaged: %w", err)
 	}
-	data, _ = x.w.Store.Object(head.Checkpoint)
-	image, err := head.DecodeCheckpoint(data)
-	if err != nil {
-		return fmt.Errorf("object-damaged: %w", err)
+	if len(head.Damage) > 0 {
+		return fmt.Errorf("false-damage: the head lists %+v", head.Damage[0])
 	}
-	if head.Version < x.store.version {
-		return fmt.Errorf("checkpoint-went-back: from version %d to %d", x.store.version, head.Version)
+	old := x.store.checkpoints
+	if len(old) > 0 && head.Version < old[len(old)-1].Version {
+		return fmt.Errorf("checkpoint-went-back: from version %d to %d", old[len(old)-1].Version, head.Version)
 	}
-	x.store.checkpoint, x.store.version, x.store.seen[head.Checkpoint] = image, head.Version, nil
+	x.store.checkpoints = nil
+	for _, c := range head.All() {
+		view := checkpointView{Checkpoint: c}
+		if at := slices.IndexFunc(old, func(v checkpointView) bool { return v.Key == c.Key }); at >= 0 {
+			view.image = old[at].image
+		} else {
+			data, _ = x.w.Store.Object(c.Key)
+			view.image, err = c.Decode(data, func() error { return nil })
+		}
+		if err != nil {
+			return fmt.Errorf("object-damaged: %w", err)
+		}
+		x.store.checkpoints, x.store.seen[c.Key] = append(x.store.checkpoints, view), nil
+	}
+	image := x.store.checkpoints[len(head.Earlier)].image
 	for _, p := range x.inOrder {
 		if t := image.TopicByID(p.topic); t != nil && t.RemoteLog(p.index).Kind == meta.Tiered {
 			p.remote.deletable = max(p.remote.deletable, t.RemoteLog(p.index).End())
@@ -191,15 +217,15 @@ func (x *Checker) checkLocalStart(n *world.Node, p *partitionState, start int64)
 }
 
 // checkGarbage checks, after all faults have ended, that dropped objects were deleted. Leftovers of failed uploads
-// count if all keys are listed often.
+// count if audits are frequent.
 func (x *Checker) checkGarbage() error {
 	for _, p := range x.inOrder {
 		l := &p.remote.newest
 		for _, key := range x.w.Store.Keys(fmt.Sprintf("%s%v/%d/", tier.TopicsDir, p.topic, p.index)) {
 			name, _ := tier.ParseName(key)
 			_, wasUsed := x.store.seen[key]
-			isCollected := name.Version < l.Version && (wasUsed || x.w.Knobs.FullSweepPeriod > 0)
-			if !x.topicExists(p) || (isCollected && !x.names(p, &l.List, name)) {
+			isUnused := !x.topicExists(p) || (name.Version < l.Version && !x.names(p, &l.List, name))
+			if isUnused && (wasUsed || x.w.Knobs.AuditPeriod > 0) {
 				return p.violation("object-not-deleted", "nothing needs %s", key)
 			}
 		}

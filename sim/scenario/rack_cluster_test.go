@@ -29,6 +29,8 @@ type rackCluster struct {
 	leader int // node index
 
 	machines [3][]env.Machine // by node index
+
+	restoredSettings []config.Setting // of a cluster that is restored from the store of this one
 }
 
 func newRackCluster(t *testing.T, more ...config.Setting) *rackCluster {

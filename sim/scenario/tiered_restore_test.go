@@ -3,6 +3,7 @@ package scenario_test
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -60,18 +61,23 @@ func (c *rackCluster) clientOf(n *world.Node) *rackCluster {
 }
 
 // tryRestore adds a node that is restored from the store. confirm is called between the plan and its execution.
-func (c *rackCluster) tryRestore(isTrial bool, confirm func()) (err error) {
+func (c *rackCluster) tryRestore(isTrial bool, confirm func()) error {
+	return c.tryRestoreAsOf(math.MaxInt64, recovery.Request{IsTrial: isTrial}, confirm)
+}
+
+// tryRestoreAsOf is tryRestore for the checkpoint of a time, in ms, with the flags of a request.
+func (c *rackCluster) tryRestoreAsOf(asOf int64, req recovery.Request, confirm func()) (err error) {
 	node := len(c.w.Nodes())
 	settings, _, err := config.Load(singleSettings(node), nil)
 	if err != nil {
 		return err
 	}
 	var plan *recovery.Plan
-	req := recovery.Request{Config: settings, Restore: true, IsTrial: isTrial, Brokers: []int32{settings.NodeID}}
+	req.Config, req.Restore, req.Brokers = settings, true, []int32{settings.NodeID}
 	req.Own = &recovery.Survey{NodeID: settings.NodeID}
 	steps := []func(*env.Task) error{
 		func(t *env.Task) (err error) {
-			req.Store, err = recovery.ReadStore(t, settings)
+			req.Store, err = recovery.ReadStoreAsOf(t, settings, asOf)
 			if err == nil {
 				plan, err = recovery.Decide(req)
 			}
@@ -86,7 +92,7 @@ func (c *rackCluster) tryRestore(isTrial bool, confirm func()) (err error) {
 		if b.Incarnation < len(steps) {
 			return []env.Machine{recovery.NewJob(steps[b.Incarnation])}
 		}
-		return production.With(singleSettings(node), nil, b)
+		return production.With(singleSettings(node), c.restoredSettings, b)
 	}, "/data")
 	n.OnStopped = func(reason error) { err = reason }
 	for _, then := range []func(){confirm, func() {}} {

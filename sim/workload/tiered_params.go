@@ -16,6 +16,7 @@ type TieredParams struct {
 	Interval       time.Duration // remote.log.manager.task.interval.ms
 	UploadInterval time.Duration // odradek.remote.upload.interval.ms
 	LocalRetention time.Duration // local.retention.ms; 0: local.retention.bytes=1 instead
+	History        time.Duration // odradek.remote.delete.delay.ms
 	CacheBytes     int64         // odradek.remote.cache.bytes
 	BytesPerSecond int64         // of uploads and of fetches; 0: no limit
 
@@ -37,7 +38,7 @@ func (TieredParams) define() definition {
 				{Key: "odradek.remote.url", Value: "s3://simulated"},
 				cluster.Millis("remote.log.manager.task.interval.ms", t.Interval),
 				cluster.Millis("odradek.remote.upload.interval.ms", t.UploadInterval),
-				cluster.Millis("odradek.remote.delete.delay.ms", t.UploadInterval/4),
+				cluster.Millis("odradek.remote.delete.delay.ms", t.History),
 				cluster.Millis("odradek.remote.timeout.ms", storeTimeout),
 				cluster.Millis("remote.list.offsets.request.timeout.ms", storeTimeout/2),
 				cluster.Millis("remote.fetch.max.wait.ms", storeTimeout/2),
@@ -77,6 +78,7 @@ func drawTiered(k *Params, seed uint64, _ Conditions, always bool) {
 		Outages:        rng.IntN(3),
 		Switches:       rng.IntN(2) == 0,
 		Restores:       rng.IntN(3) == 0,
+		History:        world.OneOf(rng, 0, 250*ms, 1500*ms),
 	}
 }
 

@@ -194,6 +194,9 @@ func (s *Store) apply(op *env.Store) (done env.StoreDone) {
 		s.change(op.Key, nil)
 	default:
 		done.Names = s.list(op)
+		for _, name := range done.Names {
+			done.Sizes = append(done.Sizes, int64(len(s.objects[op.Key+name])))
+		}
 	}
 	return done
 }

@@ -80,25 +80,30 @@ func readFile(f *os.File, op *env.Store) (data []byte, etag string, err error) {
 	return data, etag, err
 }
 
-func (d directory) list(_ context.Context, op *env.Store) ([]string, error) {
+func (d directory) list(_ context.Context, op *env.Store) ([]object, error) {
 	return d.appendObjects(nil, op, "")
 }
 
-// appendObjects appends the objects below op.Key+sub that sort after op.After, until there are op.Len names.
-func (d directory) appendObjects(names []string, op *env.Store, sub string) ([]string, error) {
+// appendObjects appends the objects below op.Key+sub that sort after op.After, until there are op.Len.
+func (d directory) appendObjects(objects []object, op *env.Store, sub string) ([]object, error) {
 	entries, err := d.entries(op.Key + sub)
 	for _, entry := range entries {
-		if err != nil || len(names) >= op.Len {
+		if err != nil || len(objects) >= op.Len {
 			break
 		}
 		switch name := sub + entry; {
 		case strings.HasSuffix(name, "/") && (name > op.After || strings.HasPrefix(op.After, name)):
-			names, err = d.appendObjects(names, op, name)
+			objects, err = d.appendObjects(objects, op, name)
 		case name > op.After:
-			names = append(names, name)
+			info, statErr := os.Stat(d.path(op.Key + name))
+			if statErr == nil {
+				objects = append(objects, object{name, info.Size()})
+			} else if !isMissing(statErr) { // it may just have been deleted
+				err = statErr
+			}
 		}
 	}
-	return names, err
+	return objects, err
 }
 
 func (d directory) listPrefixes(ctx context.Context, op *env.Store) (names []string, err error) {

@@ -74,3 +74,15 @@ func TestDeletesRemoveEmptyDirectoriesWithoutFailingPuts(t *testing.T) {
 	must(t, errors.Join(errs...))
 	must(t, syscall.Rmdir(root))
 }
+
+func TestOtherUsersCannotReadTheObjectsOfADirectory(t *testing.T) {
+	defer syscall.Umask(syscall.Umask(0))
+	d := directory{t.TempDir()}
+	if err := d.put(t.Context(), &env.Store{Key: "metadata/a", Data: []byte("password")}); err != nil {
+		t.Fatal(err)
+	}
+	info, err := os.Stat(d.path("metadata/a"))
+	if err != nil || info.Mode().Perm() != 0o640 {
+		t.Errorf("the file has the mode %v: %v", info.Mode(), err)
+	}
+}

@@ -24,6 +24,8 @@ const (
 	lockInterval = 2 * time.Millisecond
 	// maxLinkAttempts limits how often a put creates directories that concurrent deletes remove.
 	maxLinkAttempts = 100
+	// The permissions are those of log files: objects have records, and checkpoints have passwords.
+	fileMode, dirMode = 0o640, 0o755
 )
 
 func (d directory) put(ctx context.Context, op *env.Store) (err error) {
@@ -63,7 +65,7 @@ func (d directory) link(temp, key string) error {
 		if c != '/' {
 			continue
 		}
-		if err := os.Mkdir(d.path(key[:i]), 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
+		if err := os.Mkdir(d.path(key[:i]), dirMode); err != nil && !errors.Is(err, fs.ErrExist) {
 			return err
 		}
 	}
@@ -146,7 +148,7 @@ func tryLock(f *os.File) (bool, error) {
 
 // withTemp calls publish with the name of a synced temporary file that contains data.
 func (d directory) withTemp(data []byte, publish func(temp string) error) error {
-	f, err := os.OpenFile(d.path(tempPrefix+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	f, err := os.OpenFile(d.path(tempPrefix+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, fileMode)
 	if err != nil {
 		return err
 	}

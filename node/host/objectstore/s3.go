@@ -156,27 +156,27 @@ func (b *bucket) delete(ctx context.Context, op *env.Store) error {
 	return err
 }
 
-func (b *bucket) list(ctx context.Context, op *env.Store) (names []string, err error) {
+func (b *bucket) list(ctx context.Context, op *env.Store) (objects []object, err error) {
 	dir := b.prefix + op.Key
 	in := &s3.ListObjectsV2Input{Bucket: &b.name, Prefix: &dir, MaxKeys: new(int32(min(op.Len, maxPageKeys)))}
 	if op.After != "" {
 		in.StartAfter = new(dir + op.After)
 	}
 	pages := s3.NewListObjectsV2Paginator(b.client, in)
-	for len(names) < op.Len && pages.HasMorePages() {
+	for len(objects) < op.Len && pages.HasMorePages() {
 		page, err := pages.NextPage(ctx)
 		if err != nil {
 			return nil, err
 		}
-		for _, object := range page.Contents {
+		for _, o := range page.Contents {
 			// Consoles create keys that end with a slash, to show folders.
-			if name := strings.TrimPrefix(aws.ToString(object.Key), dir); isPlainPath(name) && name > op.After {
-				names = append(names, name)
+			if name := strings.TrimPrefix(aws.ToString(o.Key), dir); isPlainPath(name) && name > op.After {
+				objects = append(objects, object{name, aws.ToInt64(o.Size)})
 			}
 		}
 	}
-	slices.Sort(names) // for SeaweedFS, see doc.go
-	return names[:min(len(names), op.Len)], nil
+	slices.SortFunc(objects, func(a, b object) int { return strings.Compare(a.name, b.name) }) // SeaweedFS, see doc.go
+	return objects[:min(len(objects), op.Len)], nil
 }
 
 func (b *bucket) listPrefixes(ctx context.Context, op *env.Store) (names []string, err error) {

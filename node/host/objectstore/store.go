@@ -24,11 +24,17 @@ type backend interface {
 	get(ctx context.Context, op *env.Store) (data []byte, etag string, err error)
 	put(ctx context.Context, op *env.Store) error
 	delete(ctx context.Context, op *env.Store) error
-	list(ctx context.Context, op *env.Store) ([]string, error)
+	list(ctx context.Context, op *env.Store) ([]object, error)
 	listPrefixes(ctx context.Context, op *env.Store) ([]string, error)
 	// translate returns the error for env.StoreDone, given that of an operation, which may be nil.
 	translate(op *env.Store, err error) error
 	close()
+}
+
+// object is an entry of a listing.
+type object struct {
+	name string
+	size int64 // in bytes
 }
 
 // Store is an object store. It is safe for concurrent use.
@@ -66,7 +72,11 @@ func (s *Store) Do(ctx context.Context, op *env.Store) (done env.StoreDone) {
 	case env.DeleteObject:
 		err = s.backend.delete(ctx, op)
 	case env.ListObjects:
-		done.Names, err = s.backend.list(ctx, op)
+		var objects []object
+		objects, err = s.backend.list(ctx, op)
+		for _, o := range objects {
+			done.Names, done.Sizes = append(done.Names, o.name), append(done.Sizes, o.size)
+		}
 	case env.ListPrefixes:
 		done.Names, err = s.backend.listPrefixes(ctx, op)
 	default:

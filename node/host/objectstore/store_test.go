@@ -89,7 +89,7 @@ func (m model) do(op env.Store) (done env.StoreDone) {
 	for _, key := range slices.Sorted(maps.Keys(m)) {
 		name, isBelow := strings.CutPrefix(key, op.Key)
 		if op.Kind == env.ListObjects && isBelow && name > op.After && len(done.Names) < op.Len {
-			done.Names = append(done.Names, name)
+			done.Names, done.Sizes = append(done.Names, name), append(done.Sizes, int64(len(m[key])))
 		}
 		if dir, _, ok := strings.Cut(name, "/"); op.Kind == env.ListPrefixes && isBelow && ok {
 			done.Names = append(done.Names, dir)
@@ -140,7 +140,8 @@ func TestContractAStoreBehavesLikeAMap(t *testing.T) {
 					})
 				}
 				if !errors.Is(got.Err, want.Err) || !slices.Equal(got.Data, want.Data) ||
-					!slices.Equal(got.Names, want.Names) || (op.Len > 0 && got.ETag != "") {
+					!slices.Equal(got.Names, want.Names) || !slices.Equal(got.Sizes, want.Sizes) ||
+					(op.Len > 0 && got.ETag != "") {
 					t.Fatalf("%+v: got %+v, want %+v", op, got, want)
 				}
 				if op.Kind == env.PutObject && got.Err == nil {

@@ -47,9 +47,7 @@ func (k *Keeper) check(t *env.Task, r tier.Requests) error {
 
 // checkConditions tests that the store refuses a write whose condition does not hold.
 func (k *Keeper) checkConditions(t *env.Task, r tier.Requests) error {
-	const dir = "checks/"
-	name := fmt.Sprint(k.node.Rand.Int64())
-	key := dir + name
+	key := fmt.Sprint("checks/", k.node.Rand.Int64())
 	if err := r.Create(t, key, []byte("test")); err != nil {
 		return err
 	}
@@ -60,8 +58,8 @@ func (k *Keeper) checkConditions(t *env.Task, r tier.Requests) error {
 				"kept apart. Use a store, or a version of it, that has conditional writes", env.ErrStoreSetup)
 		}
 		if !errors.Is(err, env.ErrCondition) {
-			return errors.Join(err, r.Delete(t, dir, []string{name}))
+			return errors.Join(err, r.Delete(t, []string{key}))
 		}
 	}
-	return r.Delete(t, dir, []string{name})
+	return r.Delete(t, []string{key})
 }

@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/quorum"
 	"odradek/node/storage/diskio"
 	"odradek/node/tier"
 )
@@ -14,7 +15,17 @@ import (
 // checkpointsDir has the checkpoints. Each is a sequence of metadata records, with an int32 size before each.
 const checkpointsDir = "metadata/"
 
-// stepBytes is how much is encoded before other events get their turn.
+// Checkpoint describes a copy of all metadata.
+type Checkpoint struct {
+	Key      string
+	Checksum uint32          // CRC-32C of the object
+	Source   quorum.Position // of the metadata log from which it was made; differs from Head.Owner after a restore
+	Version  int64           // of its image
+	Time     int64           // at which it was made, in ms
+	IsPinned bool            `json:",omitempty"` // it may be the only one with some deleted records
+}
+
+// stepBytes is how much is encoded or decoded before other events get their turn.
 const stepBytes = 256 << 10
 
 // encodeCheckpoint encodes the records twice: the first pass finds the size, so that the result is allocated once.
@@ -48,28 +59,34 @@ func eachEncoded(t *env.Task, records []meta.Record, visit func(value []byte)) e
 	return nil
 }
 
-// ReadCheckpoint returns the metadata that the head names.
-func (h *Head) ReadCheckpoint(t *env.Task, r tier.Requests) (*meta.Image, error) {
-	done, err := r.Do(t, env.Store{Kind: env.GetObject, Key: h.Checkpoint})
-	if err != nil {
-		return nil, err
-	}
-	return h.DecodeCheckpoint(done.Data)
+// Read returns the metadata of the checkpoint. For a missing or damaged one tier.IsDamage holds of the error.
+func (c Checkpoint) Read(t *env.Task, r tier.Requests) (image *meta.Image, err error) {
+	err = tier.Retry(func() error {
+		done, err := r.Do(t, env.Store{Kind: env.GetObject, Key: c.Key})
+		if err == nil {
+			image, err = c.Decode(done.Data, t.Yield)
+		}
+		return err
+	})
+	return image, err
 }
 
-// DecodeCheckpoint is ReadCheckpoint for the content of the object.
-func (h *Head) DecodeCheckpoint(data []byte) (*meta.Image, error) {
-	if diskio.Checksum(data) != h.Checksum {
-		return nil, fmt.Errorf("%s: %w", h.Checkpoint, tier.ErrDamaged)
+// Decode is Read for the content of the object. It calls yield between parts of the work, and stops at its error.
+func (c Checkpoint) Decode(data []byte, yield func() error) (*meta.Image, error) {
+	if diskio.Checksum(data) != c.Checksum {
+		return nil, fmt.Errorf("%s: %w", c.Key, tier.ErrDamaged)
 	}
-	image := meta.NewImage()
+	image, left := meta.NewImage(), len(data) // left: the bytes after the last call of yield
 	for in := (kbin.Reader{Src: data}); len(in.Src) > 0; {
 		r, err := meta.Decode(in.Bytes())
 		if err == nil {
 			err = image.Replay(image.Version()+1, r)
 		}
+		if err == nil && len(in.Src) < left-stepBytes {
+			left, err = len(in.Src), yield()
+		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", h.Checkpoint, err)
+			return nil, fmt.Errorf("%s: %w", c.Key, err)
 		}
 	}
 	return image, nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"odradek/node/env"
+	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage/diskio"
 	"odradek/node/tier"
@@ -27,13 +28,12 @@ type Head struct {
 	ClusterID string
 	Owner     quorum.Position
 
-	Checkpoint string          // its key
-	Checksum   uint32          // CRC-32C of the checkpoint
-	Source     quorum.Position // of the metadata log from which it was made; differs from Owner after a restore
-	Version    int64           // of its image
-	Time       int64           // at which it was made, in ms
+	Checkpoint                     // the newest one
+	Earlier    []Checkpoint        `json:",omitempty"` // the oldest first; see thin
+	Damage     []meta.RemoteDamage `json:",omitempty"` // that the last audit has found
 
-	etag string // "": the store has no head
+	etag     string // "": the store has no head
+	checksum uint32 // of its JSON
 }
 
 // ReadHead returns the head, or its latest copy, or nil if the store has neither.
@@ -78,6 +78,7 @@ func DecodeHead(data []byte) (*Head, error) {
 	if h.Format != headFormat {
 		return nil, fmt.Errorf("its format %d needs a newer release", h.Format)
 	}
+	h.checksum = diskio.Checksum(text)
 	return h, nil
 }
 
@@ -91,7 +92,7 @@ func (h *Head) swap(t *env.Task, r tier.Requests) error {
 	_, err = r.Do(t, env.Store{Kind: env.PutObject, Key: HeadKey, ETag: h.etag, Data: data})
 	if err != nil {
 		now, _ := readHead(t, r, HeadKey) // only the response may have been lost
-		if now == nil || now.Owner != h.Owner || now.Checkpoint != h.Checkpoint {
+		if now == nil || now.Owner != h.Owner || now.Key != h.Key || now.checksum != diskio.Checksum(text) {
 			return err
 		}
 	}

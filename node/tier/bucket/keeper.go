@@ -1,9 +1,9 @@
 package bucket
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"odradek/node/config"
@@ -14,7 +14,6 @@ import (
 	"odradek/node/meta"
 	"odradek/node/metrics"
 	"odradek/node/quorum"
-	"odradek/node/storage/diskio"
 	"odradek/node/tier"
 )
 
@@ -39,14 +38,14 @@ type Keeper struct {
 	head          *Head // as last read; nil: none
 	failure       error // of the last round
 	rounds        int
-	waitingRounds int            // in a row, that have ended with errNoHead
-	nextReport    time.Duration  // 0: no failure was reported
-	collectingIn  *machine.Scope // the epoch in which collect runs; nil: none
+	waitingRounds int           // in a row, that have ended with errNoHead
+	nextReport    time.Duration // 0: no failure was reported
+	writer        *writer       // of the last epoch in which this node was the active controller; nil: none
 }
 
 // NewKeeper returns the keeper of a node. It does nothing if the node has no store.
 func NewKeeper(node *local.Node, history *quorum.History, epoch func() *machine.Scope) *Keeper {
-	requests := tier.Requests{Timeout: node.Config.Duration(config.OdradekRemoteTimeoutMs)}
+	requests := tier.Requests{Timeout: node.Config.Duration(config.OdradekRemoteTimeoutMs), Traffic: []*tier.Traffic{{}}}
 	return &Keeper{node: node, history: history, epoch: epoch, requests: requests}
 }
 
@@ -115,18 +114,16 @@ func (k *Keeper) round(t *env.Task) error {
 
 // maintain is the part of a round that only the active controller does.
 func (k *Keeper) maintain(t *env.Task) error {
-	head := k.head
-	if head == nil {
+	if k.head == nil {
 		if err := k.checkUnowned(t); err != nil {
 			return err
 		}
-		return k.save(t, "")
 	}
-	if k.node.Image.Version() > head.Version || head.etag == "" || k.failure != nil {
-		return k.save(t, head.etag)
+	if k.writer == nil || k.writer.scope != k.epoch() {
+		k.writer = newWriter(k)
 	}
-	k.collect(head.Version, k.topicIDs())
-	_, err := k.requests.Do(t, env.Store{Kind: env.GetObject, Key: head.Checkpoint, Len: 1}) // it may have been deleted
+	head, err := k.writer.update(t, k.head, k.failure != nil)
+	k.head = cmp.Or(head, k.head)
 	return err
 }
 
@@ -149,7 +146,7 @@ func (k *Keeper) finishRound(err error) {
 	case errors.Is(err, ErrNotOwned):
 		k.node.Broadcast(message.StoreChecked{})
 	case err == nil && k.hasReached(k.head):
-		k.node.Broadcast(message.StoreChecked{IsWritable: true, SavedVersion: k.head.Version})
+		k.node.Broadcast(message.StoreChecked{IsWritable: true, SavedVersion: k.head.Version, Damage: k.head.Damage})
 	}
 	if err != errNoHead || k.waitingRounds > quietRounds {
 		k.report(err)
@@ -195,7 +192,7 @@ func (k *Keeper) checkUnowned(t *env.Task) error {
 	if err != nil {
 		return err
 	}
-	ids, isEmpty := k.topicIDs(), true
+	ids, isEmpty, unknown := k.topicIDs(), true, ""
 	for _, id := range listed.Names {
 		dir := tier.TopicsDir + id + "/"
 		names, _, err := k.requests.List(t, dir, "") // some stores list directories that have become empty
@@ -203,9 +200,12 @@ func (k *Keeper) checkUnowned(t *env.Task) error {
 			return err
 		}
 		if len(names) > 0 && !ids[id] {
-			return fmt.Errorf("%w: it has the unknown topic %.100s. Use an empty prefix", ErrNotOwned, dir)
+			unknown = dir
 		}
-		isEmpty = isEmpty && len(names) == 0
+		isEmpty = isEmpty && (len(names) == 0 || !ids[id])
+	}
+	if isEmpty && unknown != "" { // beside topics of this cluster it would be one that was deleted
+		return fmt.Errorf("%w: it has the unknown topic %.100s. Use an empty prefix", ErrNotOwned, unknown)
 	}
 	if tiered := FirstTiered(k.node.Image); isEmpty && tiered != nil {
 		return fmt.Errorf("%w: it lacks the records of topic %s. Correct the URL, or copy the objects there. If they "+
@@ -215,69 +215,21 @@ func (k *Keeper) checkUnowned(t *env.Task) error {
 	return k.checkConditions(t, k.requests)
 }
 
-// save uploads the metadata, and replaces the head that has an ETag.
-func (k *Keeper) save(t *env.Task, etag string) error {
-	image, position := k.node.Image, k.history.Position()
-	name, topics := tier.Name{Version: image.Version(), Nonce: k.node.Rand.Int64()}, k.topicIDs()
-	head := &Head{
-		Format: headFormat, ClusterID: image.ClusterID, Owner: position, Source: position,
-		Checkpoint: checkpointsDir + name.String(), Version: image.Version(), Time: t.Now().Wall, etag: etag,
-	}
-	data, err := encodeCheckpoint(t, slices.Collect(image.Records()))
-	if err != nil {
-		return err
-	}
-	head.Checksum = diskio.Checksum(data)
-	if err := k.requests.Create(t, head.Checkpoint, data); err != nil {
-		return err
-	}
-	if err := head.swap(t, k.requests); err != nil {
-		return err
-	}
-	k.head = head
-	k.collect(head.Version, topics)
-	return nil
-}
-
-// collect deletes what a saved checkpoint with these topics does not need: earlier checkpoints, and deleted topics.
-// Rounds go on meanwhile.
-func (k *Keeper) collect(version int64, topics map[string]bool) {
-	if !k.collectingIn.HasEnded() {
-		return
-	}
-	k.collectingIn = k.epoch()
-	k.collectingIn.Start(func(t *env.Task) error {
-		for _, dir := range []string{copiesDir, checkpointsDir} {
-			if err := k.requests.DeleteOlder(t, dir, version-1); err != nil {
-				return err
-			}
-		}
-		listed, err := k.requests.Do(t, env.Store{Kind: env.ListPrefixes, Key: tier.TopicsDir})
-		for _, id := range listed.Names {
-			if !topics[id] && err == nil { // objects of a topic that is newer than the checkpoint have higher versions
-				err = k.requests.DeleteOlder(t, tier.TopicsDir+id+"/", version)
-			}
-		}
-		return err
-	}, func(err error) {
-		k.collectingIn = nil
-		if err != nil {
-			k.node.Out.LogLimited(env.Warn, "unused objects in %s are not deleted yet: %v", k.url(), err)
-		}
-	})
-}
-
 // AddMetrics adds the state of the store.
 func (k *Keeper) AddMetrics(out *machine.Scrape) {
 	if !k.node.Config.HasStore() {
 		return
 	}
 	out.Add(metrics.RemoteStoreUsable, metrics.One(k.failure == nil))
+	deletions := &k.requests.Traffic[0].Delete // only this machine deletes, and it does not know all topics by name
+	out.Add(metrics.RemoteDeleteRequests, deletions.Requests, "")
+	out.Add(metrics.RemoteDeleteErrors, deletions.Errors, "")
 	if h := k.head; h != nil {
 		age := int64(0)
 		if h.Version < k.node.Image.Version() {
 			age = max(k.node.Now.Wall-h.Time, 0) / 1000
 		}
 		out.Add(metrics.RemoteCheckpointAge, age)
+		out.Add(metrics.RemoteDamagedRanges, int64(len(h.Damage)))
 	}
 }

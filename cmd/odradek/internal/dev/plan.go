@@ -50,7 +50,7 @@ func (p *Plan) AddStore() error {
 	p.Overrides = append([]string{
 		"odradek.remote.url=" + (&url.URL{Scheme: "file", Path: dir}).String(),
 		"odradek.remote.upload.interval.ms=1000",
-		"odradek.remote.delete.delay.ms=60000",
+		"odradek.remote.delete.delay.ms=600000",
 		"remote.log.manager.task.interval.ms=500",
 		"log.retention.check.interval.ms=1000",
 	}, p.Overrides...)

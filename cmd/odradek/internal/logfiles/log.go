@@ -8,6 +8,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -76,6 +77,12 @@ func (open transactions) firstOffset(b record.Batch) int64 {
 	return first
 }
 
+// Start returns the first offset that the directory has, and that is not deleted.
+func (l *Log) Start() int64 {
+	base, _ := strconv.ParseInt(strings.TrimSuffix(filepath.Base(l.segments[0]), ".log"), 10, 64) // 0 for other names
+	return max(l.start, base)
+}
+
 // Records returns the records with their keys, values, headers and timestamps. It ends at the first error.
 func (l *Log) Records() iter.Seq2[*kgo.Record, error] {
 	return func(yield func(*kgo.Record, error) bool) {
@@ -93,7 +100,7 @@ func (l *Log) Records() iter.Seq2[*kgo.Record, error] {
 					yield(nil, fmt.Errorf("batch at offset %d: %w", b.BaseOffset(), err))
 					return
 				}
-				if r.Offset >= l.start && !yield(clientRecord(r), nil) {
+				if r.Offset >= l.start && !yield(ClientRecord(r), nil) {
 					return
 				}
 			}
@@ -101,7 +108,8 @@ func (l *Log) Records() iter.Seq2[*kgo.Record, error] {
 	}
 }
 
-func clientRecord(r record.Record) *kgo.Record {
+// ClientRecord returns a stored record as one that can be produced.
+func ClientRecord(r record.Record) *kgo.Record {
 	out := &kgo.Record{Key: r.Key, Value: r.Value, Timestamp: time.UnixMilli(r.Timestamp)}
 	for _, h := range r.Headers {
 		out.Headers = append(out.Headers, kgo.RecordHeader{Key: h.Key, Value: h.Value})
