@@ -44,6 +44,21 @@ func (c *rackCluster) head() *bucket.Head {
 	return head
 }
 
+// lastTimeWithRecords returns the time of the last checkpoint that has records of the topic, or 0.
+func (c *rackCluster) lastTimeWithRecords() (last int64) {
+	for _, checkpoint := range c.head().All() {
+		data, _ := c.w.Store.Object(checkpoint.Key)
+		image, err := checkpoint.Decode(data, func() error { return nil })
+		if err != nil {
+			c.t.Fatal(err)
+		}
+		if t := image.Topic("t"); t != nil && t.HasRemoteRecords() {
+			last = checkpoint.Time
+		}
+	}
+	return last
+}
+
 // flipObject inverts a bit near the beginning of an object.
 func (c *rackCluster) flipObject(key string) {
 	data, _ := c.w.Store.Object(key)
@@ -69,10 +84,9 @@ func TestDeletedRecordsStayInTheStoreForTheDelayAndNoLonger(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newBackupCluster(t, "local.retention.ms=1")
 			values := c.upload(3)
-			before := c.w.WallClock()
 			remove(c)
 			c.runFor(history - 2*uploadTime)
-			c.restoreAsOf(before, recovery.Request{IsTrial: true}).expectValues(values)
+			c.restoreAsOf(c.lastTimeWithRecords(), recovery.Request{IsTrial: true}).expectValues(values)
 			c.runFor(history / 2)
 			if left := c.objects(""); len(left) > 0 {
 				t.Errorf("the store still has %v", left)
