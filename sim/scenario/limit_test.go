@@ -190,7 +190,9 @@ func TestAnAdministratorCanActWhenTenantsHaveFilledTheMetadata(t *testing.T) {
 		!strings.Contains(*text, limit.Metadata.String()) {
 		t.Errorf("the response does not name the limit: %v", text)
 	}
-	c.change(longGroupConfig("s", 0))
+	for i := range 5 { // more than a refused request can have left
+		c.change(longGroupConfig("s", i))
+	}
 	c.change(topicCreation("new"))
 	c.denyAlice("a")
 }
