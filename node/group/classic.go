@@ -44,6 +44,7 @@ type classicGroup struct {
 	protocol         *string // the assignor chosen for this generation; nil: none
 	protocolType     string  // "" if the group only has offsets
 	leader           string  // member id
+	needsRebalance   bool    // it is being loaded from the record of a downgrade, which a rebalance has to follow
 
 	members         map[string]*classicMember
 	joinOrder       list.List         // of the members, the oldest first

@@ -65,7 +65,7 @@ func (c *Coordinator) classicGroupFromRecord(id string, v *kmsg.GroupMetadataVal
 	if v.Version >= 2 {
 		g.stateSince = v.CurrentStateTimestamp
 	}
-	g.leader = deref(v.Leader)
+	g.leader, g.needsRebalance = deref(v.Leader), v.Leader == nil && len(v.Members) > 0
 	for _, one := range v.Members {
 		m := &classicMember{
 			id:                 one.MemberID,
@@ -101,7 +101,10 @@ func (g *classicGroup) onLoaded() {
 	}
 	if len(g.members) > g.c.config.ClassicMaxSize {
 		g.prepareRebalance(because("it is larger than group.max.size"))
+	} else if g.needsRebalance {
+		g.prepareRebalance(because(downgraded))
 	}
+	g.needsRebalance = false
 }
 
 // cancelTimers cancels all timers of the group and its members.

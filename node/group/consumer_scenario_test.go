@@ -406,12 +406,16 @@ func TestAGroupWithAnAssignorOfItsOwnStaysClassic(t *testing.T) {
 }
 
 // The last static member of the new protocol comes back with the old one: the
-// group is classic again, and the others notice nothing.
+// group is classic again. The others notice nothing, unless one of them still has to revoke a partition.
 func TestAStaticMemberThatComesBackClassicEndsTheConsumerGroup(t *testing.T) {
+	checkStaticDowngrade(t, []int32{0}, stable)
+	checkStaticDowngrade(t, []int32{0, 1}, preparingRebalance)
+}
+
+func checkStaticDowngrade(t *testing.T, partitions []int32, want classicState) {
 	h := newHarness(t)
-	id := h.createTopic("t", 2)
-	h.stableClassicGroup(h.c.topics.encodeClassicAssignment(nil,
-		assign.Assignment{{ID: id, Partitions: []int32{0, 1}}}))
+	id := h.createTopic("t", int32(len(partitions)))
+	h.stableClassicGroup(h.c.topics.encodeClassicAssignment(nil, assign.Assignment{{ID: id, Partitions: partitions}}))
 	i := "i"
 	h.consumerHeartbeat("s", 0, func(req *kmsg.ConsumerGroupHeartbeatRequest) { req.InstanceID = &i })
 	subscription := kmsg.NewConsumerMemberMetadata()
@@ -422,7 +426,7 @@ func TestAStaticMemberThatComesBackClassicEndsTheConsumerGroup(t *testing.T) {
 	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}
 	got := roundTrip[*kmsg.JoinGroupResponse](h, req)
 	g, ok := h.c.groups[testGroup].(*classicGroup)
-	if !ok || got.ErrorCode != 0 || got.Generation != 4 || g.state != stable || len(g.members) != 2 {
+	if !ok || got.ErrorCode != 0 || got.Generation != 4 || g.state != want || len(g.members) != 2 {
 		t.Fatalf("%+v, %+v", got, g)
 	}
 	if err := h.checkReplay(); err != nil {

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/group/assign"
 )
 
 // canDowngrade reports whether the group can become a classic group: the policy allows it,
@@ -27,7 +29,7 @@ func (g *consumerGroup) canDowngrade(removed []string, joining int) bool {
 // downgrade converts the group to a classic group without the removed members, and starts a
 // rebalance.
 func (g *consumerGroup) downgrade(removed []string) *responseError {
-	classic, err := g.convertToClassic(removed)
+	classic, err := g.convertToClassic(removed, true)
 	if err == nil {
 		classic.prepareRebalance(because(downgraded))
 	}
@@ -36,15 +38,19 @@ func (g *consumerGroup) downgrade(removed []string) *responseError {
 
 // downgradeForStaticMember handles a static member that returns with the classic protocol,
 // when it was the last member of the consumer protocol: the group becomes a classic group.
-// There is no rebalance if the target assignment is up to date.
+// There is no rebalance if the target assignment is up to date, and all members have reached it.
 func (g *consumerGroup) downgradeForStaticMember(
 	from requester, req *kmsg.JoinGroupRequest, old *consumerMember,
 ) *responseError {
-	behind := g.metadata.epoch > g.target.epoch
+	behind := g.metadata.epoch > g.target.epoch || slices.ContainsFunc(g.sortedMembers(), func(m *consumerMember) bool {
+		return !slices.EqualFunc(m.current.owned(), g.targetAssignments[m.id], func(a, b assign.Topic) bool {
+			return a.ID == b.ID && slices.Equal(a.Partitions, b.Partitions)
+		})
+	})
 	next := *old
 	next.metadata.classic = &classicMemberMetadata{req.SessionTimeoutMillis, req.Protocols}
 	g.putMember(&next)
-	classic, err := g.convertToClassic(nil)
+	classic, err := g.convertToClassic(nil, behind)
 	if err != nil {
 		g.putMember(old)
 		return err
@@ -57,10 +63,15 @@ func (g *consumerGroup) downgradeForStaticMember(
 }
 
 // convertToClassic replaces the group's records by those of a classic group without the
-// removed members.
-func (g *consumerGroup) convertToClassic(removed []string) (*classicGroup, *responseError) {
+// removed members. If the group has to rebalance, its record has no leader: see needsRebalance.
+func (g *consumerGroup) convertToClassic(removed []string, mustRebalance bool) (*classicGroup, *responseError) {
 	classic := g.toClassicGroup(removed)
+	leader := classic.leader
+	if mustRebalance {
+		classic.leader = ""
+	}
 	records := append(g.tombstones(), classic.record())
+	classic.leader = leader
 	if err := g.writeConversion(records, classic); err != nil {
 		return nil, err
 	}
@@ -85,8 +96,9 @@ func (g *consumerGroup) writeConversion(records []Record, classic *classicGroup)
 	return nil
 }
 
-// toClassicGroup returns a stable classic group with the members and their target
-// assignments. removed is sorted.
+// toClassicGroup returns a stable classic group with the members and the partitions that they own. removed is
+// sorted. (Kafka takes the target assignments. An upgrade before the next generation then gives away partitions that
+// their owners have not revoked.)
 func (g *consumerGroup) toClassicGroup(removed []string) *classicGroup {
 	classic := newClassicGroup(g.c, g.id)
 	classic.generation, classic.state = g.metadata.epoch, stable
@@ -103,7 +115,7 @@ func (g *consumerGroup) toClassicGroup(removed []string) *classicGroup {
 			rebalanceTimeoutMs: m.metadata.rebalanceTimeoutMs,
 			sessionTimeoutMs:   metadata.sessionTimeoutMs,
 			protocols:          metadata.protocols,
-			assignment:         g.c.topics.encodeClassicAssignment(metadata.protocols, g.targetAssignments[m.id]),
+			assignment:         g.c.topics.encodeClassicAssignment(metadata.protocols, m.current.owned()),
 		})
 	}
 	classic.protocol = new(classic.selectProtocol())

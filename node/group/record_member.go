@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/group/assign"
 )
 
 // memberMetadata is the value of ConsumerGroupMemberMetadata, what a member sends about
@@ -125,6 +127,11 @@ type currentAssignment struct {
 	state         memberState
 	assigned      assignedPartitions
 	revoking      assignedPartitions // the member still has to revoke these
+}
+
+// owned returns the partitions that the member may be consuming.
+func (v currentAssignment) owned() assign.Assignment {
+	return v.assigned.union(v.revoking).assignment()
 }
 
 func (v currentAssignment) equal(o currentAssignment) bool {
