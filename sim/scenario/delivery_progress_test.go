@@ -116,7 +116,7 @@ func TestAConsumerGetsOnlyItsRecordsOfALargeBatch(t *testing.T) {
 		w.next.MaxRecords = 10
 		for first := int64(0); first < 30; first += 10 {
 			sent := w.expectFetch(fmt.Sprintf("%d-%dx1", first, first+9)).Topics[0].Partitions[0].Records
-			if err := record.Check(sent); err != nil || len(sent) > 11*size {
+			if err := record.Check(sent); err != nil || len(sent) > 11*size || record.Batch(sent).Count() != 10 {
 				t.Fatalf("%d bytes are sent: %v", len(sent), err)
 			}
 			want := jobs[first:]
