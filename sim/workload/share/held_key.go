@@ -21,7 +21,7 @@ const (
 	heldBackoff = time.Second
 )
 
-// heldKeyProbe is a consumer of a group with key order and backoff:
+// heldKeyProbe is a consumer of a group with key order:
 //
 //	hold the first record, and accept all other keys -> leave -> come back briefly, until the record is retried
 //
@@ -48,10 +48,18 @@ func (x *shareWorkload) checkHeldKey() error {
 	return client.ErrorUnless(isDone, fmt.Sprint("share-liveness: a group with a held key: ", problem))
 }
 
+// backoff returns that of the group. Only some runs have one, because it alone removes the window of locks.
+func (p *heldKeyProbe) backoff() time.Duration {
+	if p.Group.Backoff == 0 {
+		return 0
+	}
+	return heldBackoff
+}
+
 func (p *heldKeyProbe) run() error {
 	err := p.setConfigs("odradek.share.ordering", "key", "share.partition.max.record.locks", "100",
 		"share.record.lock.duration.ms", "60000",
-		"odradek.share.retry.backoff.ms", fmt.Sprint(heldBackoff.Milliseconds()))
+		"odradek.share.retry.backoff.ms", fmt.Sprint(p.backoff().Milliseconds()))
 	for _, step := range []func() error{p.produce, p.acceptOtherKeys, p.awaitRetry} {
 		if err == nil {
 			err = step()
@@ -158,7 +166,7 @@ func (p *heldKeyProbe) awaitRetry() error {
 			return err
 		}
 		if waited := p.World.Now() - released; len(offsets) > 0 {
-			p.expect(waited >= heldBackoff || !p.OutvotesWrongClocks(), "its record is retried after only %v", waited)
+			p.expect(waited >= p.backoff() || !p.OutvotesWrongClocks(), "its record is retried after only %v", waited)
 			return p.close()
 		}
 	}
