@@ -217,7 +217,8 @@ func (w *letterBuilder) encode() error {
 		if fits || err != nil {
 			return err
 		}
-		if !w.letters[0].shrink() {
+		isSmaller := w.letters[0].shrink()
+		if !isSmaller {
 			w.data, w.problem = nil, fmt.Errorf("it takes batches of %d bytes, and even a letter without a copy has "+
 				"%d. Raise its max.message.bytes and segment.bytes", w.format.maxBytes, w.plainBytes)
 			break

@@ -82,7 +82,8 @@ func (r *Restorer) fetch(ctx context.Context, p Position) ([]*kgo.Record, error)
 		got, err := r.fetchOnce(ctx, p)
 		isLate := (err == nil && len(got.RecordBatches) == 0 && p.Offset < got.HighWatermark) ||
 			(kerr.IsRetriable(err) && !errors.Is(err, kerr.UnknownTopicOrPartition))
-		if isLate && cluster.Sleep(ctx, 100*time.Millisecond) == nil {
+		if isLate && ctx.Err() == nil {
+			_ = cluster.Sleep(ctx, 100*time.Millisecond) // the next fetch notices the end of ctx
 			continue
 		}
 		if isLate || err != nil {
