@@ -129,6 +129,9 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	if k.SameDamage {
 		plan = append(plan, sameDamagePlan(env.RandStream(seed, 0, "damage on all nodes"), k)...)
 	}
+	if k.Faults && k.Campaign == Default {
+		plan = append(plan, drawDeposedController(env.RandStream(seed, 0, "a deposed controller"), k)...)
+	}
 	if k.Triggers {
 		plan = append(plan, drawTriggeredFaults(env.RandStream(seed, 0, "faults with triggers"), k)...)
 		plan = append(plan, drawCleanerFaults(env.RandStream(seed, 0, "faults of the cleaner"), k)...)

@@ -83,3 +83,16 @@ func drawStalls(rng *rand.Rand, k Params) (plan faults.Plan) {
 	}
 	return plan
 }
+
+// drawDeposedController cuts the active controller off while it writes an entry, in a quarter of the runs in which the
+// others can elect a successor. It is the first node that writes, and must truncate the entry when it is back.
+func drawDeposedController(rng *rand.Rand, k Params) faults.Plan {
+	if len(k.Cluster.Voters()) < 3 || rng.IntN(4) > 0 {
+		return nil
+	}
+	f := faults.Fault{
+		Kind: faults.Stall, On: faults.AnyNode, Change: faults.ChangeController, Trigger: "write:metadata-log",
+		Until: 3 * time.Second,
+	}
+	return faults.Plan{f.Later(world.RandomBelow(rng, k.Workload.Length/3))}
+}
