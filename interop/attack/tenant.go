@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -17,7 +18,7 @@ import (
 // Flags of the second act.
 var (
 	scenes      = flag.String("scenes", "0,1,2,3,4,5,6,7,8", "act 2: the scenes of each seed that are played")
-	stay        = flag.Duration("stay", 45*time.Second, "act 2: how long the tenant stays at most")
+	stay        = flag.Duration("stay", 0, "act 2: how long the tenant stays; default: 45 s, or simulated 3 min")
 	timeout     = flag.Duration("timeout", 20*time.Second, "act 2: how long other users wait for a request")
 	maxMemory   = flag.Int64("max-memory", 512, "act 2: additional memory of a node in MiB; a quarter may remain")
 	hasDefaults = flag.Bool("defaults", false, "act 2: the nodes have the default limits and upload intervals")
@@ -33,11 +34,12 @@ func moreSettings() map[string]string {
 // runSecondAct plays one seed, and returns a summary. Even seeds have one node, and odd ones three.
 func runSecondAct(seed uint64) (summary string, err error) {
 	o := hostile.TenantOptions{
-		Seed: seed, MaxBytes: *maxBytes, MaxMemory: *maxMemory << 20, Stay: *stay, Timeout: *timeout,
+		Seed: seed, MaxBytes: *maxBytes, MaxMemory: *maxMemory << 20, MaxRemaining: *maxMemory << 20 / 4,
+		Stay: *stay, Timeout: *timeout,
 		OnPhase: func(p hostile.Phase) { printProgress("seed %d: %s", seed, p) },
 	}
 	if o.MaxBytes == 0 {
-		o.MaxBytes = hostile.MaxTenantBytes
+		o.MaxBytes = hostile.MaxTenantBytes >> (seed & 2) // with smaller batches its quota lets it do more
 	}
 	for text := range strings.SplitSeq(*scenes, ",") {
 		n, err := strconv.Atoi(text)
@@ -63,6 +65,7 @@ func playSimulated(size int, o hostile.TenantOptions) (hostile.TenantReport, err
 	if *isVerbose {
 		cluster.LogTo(os.Stdout)
 	}
+	o.Stay = cmp.Or(o.Stay, 3*time.Minute)
 	o.MaxMemory /= 2 // it counts no garbage
 	return hostile.RunTenant(cluster, o)
 }
@@ -72,6 +75,7 @@ func playWithProcesses(size int, o hostile.TenantOptions) (hostile.TenantReport,
 	if err != nil {
 		return hostile.TenantReport{}, err
 	}
+	o.Stay = cmp.Or(o.Stay, 45*time.Second)
 	profiled := &profiledCluster{Cluster: cluster}
 	report, err := hostile.RunTenant(profiled, o)
 	err = errors.Join(err, profiled.err, cluster.CheckLogs())

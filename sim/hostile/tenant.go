@@ -13,12 +13,13 @@ import (
 
 // TenantOptions configure the second act.
 type TenantOptions struct {
-	Seed      uint64
-	Scenes    []int         // the numbers of those that are played; a scene does not depend on the others
-	MaxBytes  int           // of a batch after decompression, and of the requests of a scene that stores state
-	MaxMemory int64         // that a node may use in addition, in bytes; a quarter of it may remain
-	Stay      time.Duration // after this time the tenant leaves
-	Timeout   time.Duration // for a request of the other users, and four times as much for the return to normal
+	Seed         uint64
+	Scenes       []int         // the numbers of those that are played; a scene does not depend on the others
+	MaxBytes     int           // of a decompressed batch, and of the requests of a scene that stores state
+	MaxMemory    int64         // that a node may use in addition, in bytes
+	MaxRemaining int64         // of that, after the tenant has left
+	Stay         time.Duration // after this time the tenant leaves
+	Timeout      time.Duration // for a request of the other users; four times that for the return to normal
 
 	OnPhase func(Phase) // is called at the start of each phase; it may be nil
 }
@@ -174,7 +175,7 @@ func (r *tenantRun) awaitNormal() (remains, err error) {
 			remains = fmt.Errorf("work-remains: %v; before the tenant: %v", rate, r.normal)
 		}
 		r.report.Remaining = r.cluster.LiveBytes() - r.normalLive
-		if r.report.Remaining > r.MaxMemory/4 {
+		if r.report.Remaining > r.MaxRemaining {
 			remains = errors.Join(remains, fmt.Errorf("memory-remains: %d MiB", r.report.Remaining>>20))
 		}
 		if remains == nil || r.cluster.Now().After(deadline) {

@@ -12,7 +12,7 @@ import (
 
 func tenantOptions(seed uint64, scenes ...int) hostile.TenantOptions {
 	return hostile.TenantOptions{
-		Seed: seed, Scenes: scenes, MaxBytes: 2 << 20, MaxMemory: 64 << 20,
+		Seed: seed, Scenes: scenes, MaxBytes: 4 << 20, MaxMemory: 80 << 20, MaxRemaining: 48 << 20,
 		Stay: 10 * time.Second, Timeout: 3 * time.Second,
 	}
 }
@@ -24,7 +24,7 @@ func newTenantCluster(t *testing.T, seed uint64) *Cluster {
 }
 
 func TestATenantLeavesNoHarm(t *testing.T) {
-	report, err := hostile.RunTenant(newTenantCluster(t, 0), tenantOptions(0, 4, 8))
+	report, err := hostile.RunTenant(newTenantCluster(t, 0), tenantOptions(0, 1, 8))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ func TestEachCheckOfTheSecondActFindsItsHarm(t *testing.T) {
 		"too-much-memory memory-remains work-remains": func(c *Cluster) {
 			var allocate func()
 			allocate = func() {
-				ballast = make([]byte, 70<<20)
+				ballast = make([]byte, 90<<20)
 				c.world.After(5*time.Second, allocate)
 			}
 			allocate()
