@@ -20,7 +20,7 @@ const worstTenantName = "isolation: the worst tenant"
 
 // worstTenant is the most expensive seed with one node that the second act of `make attack` has found.
 var worstTenant = hostile.TenantOptions{
-	Seed: 0, Scenes: []int{0, 1, 2, 3, 4, 5, 6, 7, 8}, MaxBytes: hostile.MaxTenantBytes,
+	Seed: 1008, Scenes: []int{0, 1, 2, 3, 4, 5, 8, 11, 14, 17}, MaxBytes: hostile.MaxTenantBytes,
 	MaxMemory: 2 << 30, MaxRemaining: 2 << 30, Stay: 30 * time.Second, Timeout: 20 * time.Second,
 }
 
