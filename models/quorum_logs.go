@@ -27,7 +27,7 @@ func (r *QuorumReplica) Meet(m QuorumMeeting) error {
 	}
 	other := r.quorum.entries[m.Position]
 	switch {
-	case m.Generation != own || !r.canTellFrom(other):
+	case m.Generation != own || !r.conflictsWith(other):
 	case m.IsAdmitted:
 		return r.violation(quorumOtherLogIsRefused, "has applied %v, and admits a node with %v of another log",
 			r.applied, other)
@@ -38,9 +38,9 @@ func (r *QuorumReplica) Meet(m QuorumMeeting) error {
 	return nil
 }
 
-// canTellFrom reports whether an entry is of another log than the applied ones, and its term shows that. A position
+// conflictsWith reports whether an entry is of another log than the applied ones, and its term shows that. A position
 // says nothing about earlier terms, so a log that is ahead in both term and offset may be a continuation.
-func (r *QuorumReplica) canTellFrom(other *quorumEntry) bool {
+func (r *QuorumReplica) conflictsWith(other *quorumEntry) bool {
 	own := r.applied
 	if own == nil || own.End == 0 || other == nil || other.leadership == nil {
 		return false

@@ -17,6 +17,7 @@
 //	Versions      refuses nodes that are too old, and stops this one if it is
 //	watch         reports a missing quorum
 //	prober        finds out why a voter is refused; removalCheck, whether it was removed
+//	Monitor       gets the steps that the simulator checks
 //
 // Start reading with Log (log.go).
 package metalog
