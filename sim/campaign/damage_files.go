@@ -18,6 +18,7 @@ func (k *Params) drawFileDamage(rng *rand.Rand) {
 	}
 	k.Workload.Admin.KeepMinISR = true
 	k.Workload.Log.Producers[0].Acks = -1
+	k.Workload.Length += 2 * time.Second // records are removed only from a process that has run for a second
 	k.setFileDamage(rng)
 }
 
@@ -74,6 +75,23 @@ func fileDamagePlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 			plan = append(plan, f)
 			nodes--
 		}
+	}
+	return append(plan, lostReplicasPlan(rng, k, b)...)
+}
+
+// lostReplicasPlan deletes partitions of one node, or empties a log directory, so that most runs lose some records.
+func lostReplicasPlan(rng *rand.Rand, k Params, b faults.Budget) (plan faults.Plan) {
+	if k.Losses.HealthyNode > 0 {
+		return nil
+	}
+	node := rng.IntN(k.Cluster.Brokers)
+	for _, kind := range []faults.Kind{faults.FileDamage, faults.FileDamage, faults.CrashDamage} {
+		f := b.DrawKind(rng, kind)
+		f.On, f.File = node, faults.Damage{Action: faults.Delete, Target: faults.PartitionDir}
+		if kind == faults.CrashDamage && rng.IntN(2) == 0 {
+			f.File = faults.Damage{Action: faults.Empty, Target: faults.LogDir}
+		}
+		plan = append(plan, f)
 	}
 	return plan
 }

@@ -139,6 +139,7 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	}
 	if k.Faults && k.Campaign.AllowsMoreFaults() && k.Losses.HealthyNode == 0 && k.Cluster.Replicas > 1 {
 		plan = append(plan, drawSlowJoins(env.RandStream(seed, 0, "slow joins"), k)...)
+		plan = append(plan, drawQuickElections(env.RandStream(seed, 0, "quick elections"), k)...)
 	}
 	if k.Faults && !k.Campaign.ExceedsGuarantees() {
 		plan = append(plan, drawAcksAndStalls(env.RandStream(seed, 0, "acknowledgements and stalls"), k)...)

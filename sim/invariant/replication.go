@@ -63,8 +63,9 @@ func (x *Checker) decided(n *world.Node, first int64, im *meta.Image) {
 	d.MayHaveLost = func(id int32) bool {
 		before, _ := p.decided.DirOf(id)
 		after, _ := s.DirOf(id)
-		hasRegistered := d.BrokerEpoch(id) >= first
-		return before != after || (hasRegistered && x.mayHaveLostDir(id))
+		b := im.Broker(id)
+		hasOtherStorage := b != nil && (b.Epoch >= first || len(b.MissingDirs) > 0)
+		return before != after || (hasOtherStorage && x.mayHaveLostDir(id))
 	}
 	for t := range im.Topics() {
 		minISR := minISROf(im, t)
