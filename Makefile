@@ -170,6 +170,13 @@ attack: build
 deploy-test:
 	cd deploy && $(GO) test -count=1 -p 1 ./...
 
+# Tests kafkatest with sarama and kafka-go in real time, in a module of its own, and measures how many
+# seeds expose each mistake of kafkatest/examples. KAFKATEST_SEEDS=0..100 selects other seeds.
+.PHONY: kafkatest-clients
+kafkatest-clients:
+	cd kafkatest/clients && $(GO) test -count=1 -tags synctests -timeout 30m $(ARGS) .
+	cd kafkatest/examples && $(GO) test -count=1 -tags synctests -run Rates -rates
+
 # The version of the image and of a release: from a tag such as v1.2.0, or else from the commit.
 VERSION ?= $(patsubst v%,%,$(shell git describe --tags --match 'v[0-9]*' --dirty 2>/dev/null | sed -E 's/-([0-9]+)-g/+\1.g/' | grep . || \
 	git log -1 --date=format:%Y%m%d%H%M --format=0.0.0-%cd.g%h 2>/dev/null))

@@ -10,6 +10,10 @@ func TestFaultsForApplicationsSurviveTheirTextForm(t *testing.T) {
 		"at 0s group * rebalance":                {Kind: Rebalance, Name: All},
 		"at 0s api Produce fail CORRUPT_MESSAGE": {Kind: FailRequest, Name: "Produce", Error: "CORRUPT_MESSAGE"},
 		"at 0s api OffsetCommit drop-response":   {Kind: DropResponse, Name: "OffsetCommit"},
+		"at 0s on ack:EndTxn app kill":           {Kind: KillApplication, Trigger: "ack:EndTxn"},
+		"at 0s on request:EndTxn txn * abort":    {Kind: AbortTransaction, Name: All, Trigger: "request:EndTxn"},
+		"at 0s group g add-member":               {Kind: AddMember, Name: "g"},
+		"from 0s to 2ns api Produce delay 1ns":   {Kind: DelayRequests, Name: "Produce", Until: 2, Delay: 1},
 	} {
 		got, err := ParseFault(text)
 		if err != nil || got != want || got.String() != text {

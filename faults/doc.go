@@ -56,4 +56,10 @@
 //	at 1s group * rebalance               the members are removed, and have to join again
 //	at 1s api Produce fail NOT_ENOUGH_REPLICAS  the next such request is not carried out
 //	at 1s api OffsetCommit drop-response  it is carried out, and its connection is reset
+//	from 1s to 2s api Produce delay 300ms     each such request reaches its node later
+//	at 1s group * add-member              another member joins, is assigned partitions, and leaves
+//	at 1s txn * abort                     open transactions are aborted, and their producers fenced
+//	at 1s on ack:OffsetCommit app kill    the application is killed, and starts again
+//
+// There the triggers are request:API, ack:API and rebalance; see docs/kafkatest.md.
 package faults

@@ -94,7 +94,7 @@ func (k Kind) String() string {
 // HasEnd reports whether faults of this kind last from At to Until.
 func (k Kind) HasEnd() bool {
 	switch k {
-	case DiskFull, DiskSlow, Partition, Pause, Drift, FileLimit, SpaceLimit, Stall:
+	case DiskFull, DiskSlow, Partition, Pause, Drift, FileLimit, SpaceLimit, Stall, DelayRequests:
 		return true
 	}
 	return k.OnLink() || k.OnDir() || k.IsLag()
@@ -111,7 +111,7 @@ func (k Kind) OnDir() bool { return k == DirFail || k == DirFull }
 func (k Kind) HasDelay() bool {
 	switch k {
 	case PowerCut, Crash, Stop, DiskSlow, Clock, DelayLink, ClogLink, Wipe, WipeLogs, Drift, CrashDamage, StopDamage,
-		EIOLate, Fence:
+		EIOLate, Fence, DelayRequests:
 		return true
 	}
 	return k.IsLag()

@@ -47,7 +47,7 @@ func (f Fault) timing() string {
 // subject returns what the fault happens to, for example "node 0" or "link 0>2".
 func (f Fault) subject() string {
 	switch noun := f.Kind.subjectWord(); noun {
-	case "net":
+	case "net", "app":
 		return noun
 	case "link":
 		return noun + " " + sideName(f.On) + ">" + sideName(f.To)
@@ -86,7 +86,7 @@ func ParseFault(line string) (Fault, error) {
 	w := lineParser{rest: strings.Fields(line)}
 	var f Fault
 	w.when(&f)
-	noun := w.oneOf("node", "conn", "link", "net", "topic", "group", "txn", "api")
+	noun := w.oneOf("node", "conn", "link", "net", "topic", "group", "txn", "api", "app")
 	switch noun {
 	case "link":
 		w.link(&f)

@@ -30,7 +30,7 @@ func (k Kind) IsLag() bool { return k == Lag || k == LagMetadata }
 
 // CanHaveTrigger reports whether faults of this kind can wait for an event.
 func (k Kind) CanHaveTrigger() bool {
-	return k.subjectWord() == "node" && !k.DamagesFiles()
+	return k.IsForApplications() || (k.subjectWord() == "node" && !k.DamagesFiles())
 }
 
 // nodeName returns the text form of the index of a node, AnyNode or AllNodes.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os"
 	"sync"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/kafkatest/inprocess"
+	"odradek/kafkatest/internal/watchdog"
 	"odradek/node/env"
 )
 
@@ -43,7 +43,7 @@ func StartCluster(t testing.TB, nodes int, properties ...string) *Cluster {
 	c := &Cluster{t: t}
 	isVirtual := isInSynctest()
 	if isVirtual {
-		warnAboutBuildTag()
+		t.Cleanup(watchdog.Watch(t.Name()))
 	}
 	var err error
 	c.nodes, err = inprocess.Start(context.Background(), inprocess.Config{
@@ -66,6 +66,7 @@ func StartCluster(t testing.TB, nodes int, properties ...string) *Cluster {
 	t.Cleanup(func() {
 		c.reportUnusedInterceptions()
 		c.nodes.Close()
+		c.reportHits()
 	})
 	return c
 }
@@ -76,14 +77,6 @@ func isInSynctest() bool {
 	now := time.Now()
 	return now == now.Round(0) && now.Year() < 2020
 }
-
-// warnAboutBuildTag writes to standard error, since the log of a test that hangs is never printed.
-var warnAboutBuildTag = sync.OnceFunc(func() {
-	if !hasSynctestsTag {
-		fmt.Fprintln(os.Stderr, `kafkatest: if this test hangs, use "go test -tags synctests": `+
-			"without it, franz-go can stop the clock of testing/synctest")
-	}
-})
 
 // log writes to the log of the test, without a place in the code.
 func (c *Cluster) log(text string) { fmt.Fprintln(c.t.Output(), text) }
@@ -117,28 +110,16 @@ func (c *Cluster) Client(opts ...kgo.Opt) *kgo.Client {
 	return client
 }
 
-// restartDelay is the time until Run starts an application again.
-const restartDelay = time.Second
-
 // Run runs an application in a goroutine. If it returns an error, Run logs it and calls it again after a second, as
 // a supervisor would restart a process. stop cancels the context and waits until the application has returned.
 // The end of the test does that, too.
+//
+// The fault "app kill", which Chaos has, cancels the context, refuses all writes and commits until the application
+// has returned, and calls it again. So the function should create its clients and its state itself.
 func (c *Cluster) Run(application func(context.Context) error) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() {
-		for ctx.Err() == nil {
-			err := application(ctx)
-			if err == nil || ctx.Err() != nil {
-				return
-			}
-			c.log("the application failed and is restarted: " + err.Error())
-			select {
-			case <-time.After(restartDelay):
-			case <-ctx.Done():
-			}
-		}
-	})
+	running.Go(func() { c.nodes.Supervise(ctx, application) })
 	stop = func() {
 		cancel()
 		running.Wait()

@@ -294,6 +294,7 @@ func TestMistakesInATestAreExplained(t *testing.T) {
 		"only the simulator has wipe":   func(_ testing.TB, c cluster) { c.Inject("at 1s node 0 wipe 1s") },
 		"Write is not an API":           func(_ testing.TB, c cluster) { c.Inject("at 1s api Write drop-response") },
 		"OOPS is not an error of Kafka": func(_ testing.TB, c cluster) { c.Inject("at 1s api Fetch fail OOPS") },
+		"roll is not a trigger":         func(_ testing.TB, c cluster) { c.Inject("at 1s on roll node 0 crash 1s") },
 		"did not happen":                func(_ testing.TB, c cluster) { c.DropResponse(kmsg.EndTxn) },
 		"TOPIC_ALREADY_EXISTS":          func(_ testing.TB, c cluster) { c.CreateTopics(1, "in") },
 		"UNKNOWN_TOPIC_OR_PARTITION":    func(_ testing.TB, c cluster) { produce(c, "typo", "a") },

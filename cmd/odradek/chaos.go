@@ -76,7 +76,16 @@ func (*chaosInjectCmd) Help() string {
   at 0s txn billing-1 move-txn-coordinator
   at 0s group billing rebalance
   at 0s api Produce fail NOT_ENOUGH_REPLICAS
-  at 0s api OffsetCommit drop-response`
+  at 0s api OffsetCommit drop-response
+  from 0s to 5s api Produce delay 300ms
+  from 0s to 5s node 1 lag 300ms
+  at 0s group billing add-member
+  at 0s txn billing-1 abort
+  at 0s app kill                          the command after "odradek dev --faults --"
+
+A fault can wait for request:API, ack:API or rebalance. Then the node may be any or all:
+
+  at 0s on ack:Produce node any crash 1s`
 }
 
 // Run sends the plan.

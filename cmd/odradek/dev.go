@@ -22,6 +22,8 @@ type devCmd struct {
 	Tiered   bool     `help:"Give the cluster an object store in the directory DATA/store, and upload within seconds."`
 	Faults   bool     `help:"Run the nodes in this process with their data in memory, and take faults from \"odradek chaos\"."`
 	Chaos    *uint64  `help:"Like --faults, and draw faults from this seed all the time." placeholder:"SEED"`
+
+	Application []string `arg:"" optional:"" help:"After --, with --faults or --chaos: a command that is started, killed by faults, and started again."`
 }
 
 // Run runs the nodes until a signal arrives, then stops them.
@@ -35,6 +37,9 @@ func (c *devCmd) Run() error {
 	plan := dev.Plan{Nodes: c.Nodes, Data: c.Data, Port: c.Port, Overrides: c.Override}
 	if c.Faults || c.Chaos != nil {
 		return c.runWithFaults(ctx, plan)
+	}
+	if len(c.Application) > 0 {
+		return fmt.Errorf("%q is taken for an application, which needs --faults or --chaos", c.Application[0])
 	}
 	if err := plan.Check(); err != nil {
 		return err
@@ -55,6 +60,6 @@ func (c *devCmd) runWithFaults(ctx context.Context, plan dev.Plan) error {
 			"remove --data, --restart and --tiered")
 	}
 	assert.Expensive = false
-	all := dev.FaultCluster{Plan: plan, Seed: c.Chaos, Out: os.Stdout}
+	all := dev.FaultCluster{Plan: plan, Seed: c.Chaos, Application: c.Application, Out: os.Stdout}
 	return all.Run(ctx)
 }

@@ -1,8 +1,9 @@
-// Package examples has a small application, three common mistakes in it, and the tests that find them.
+// Package examples has a small application, common mistakes in it, and the tests that find them.
 //
 //	topic orders --group billing--> Bill --> topic invoices
 //
-// Each mistake passes on a healthy cluster, and fails after one fault. This shows the failures:
+// Each mistake passes on a healthy cluster, and fails under chaos. Three of them also have a test with a
+// single fault. This shows their failures:
 //
 //	go test ./kafkatest/examples -show-failures
 //

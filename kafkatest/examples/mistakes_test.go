@@ -57,23 +57,12 @@ func TestReadingUncommittedRecordsBillsAFailedOrder(t *testing.T) {
 		}
 		for i := range 2 { // a new producer aborts what the one before has left open
 			shop := cluster.Client(kgo.ClientID("shop"), kgo.TransactionalID("shop"), kgo.DefaultProduceTopic("orders"))
-			if err := placeOrder(t.Context(), shop, order(i)); err != nil {
+			if err := produceInTransaction(t.Context(), shop, order(i)); err != nil {
 				t.Logf("the customer is informed that order %d has failed: %v", i, err)
 			}
 		}
 		cluster.ExactlyOnce(t, "orders", "invoices", kafkatest.SameValue)
 	})
-}
-
-func placeOrder(ctx context.Context, shop *kgo.Client, order *kgo.Record) error {
-	err := shop.BeginTransaction()
-	if err == nil {
-		err = shop.ProduceSync(ctx, order).FirstErr()
-	}
-	if err == nil {
-		err = shop.EndTransaction(ctx, kgo.TryCommit)
-	}
-	return err
 }
 
 var showFailures = flag.Bool("show-failures", false, "let the tests of the mistakes fail")

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/kafkatest/internal/network"
+	"odradek/kafkatest/internal/proxy"
 )
 
 const (
@@ -33,7 +34,7 @@ type admin struct {
 
 func (c *Cluster) connectAdmin() (err error) {
 	a := &c.admin
-	a.client, err = kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.ClientID("kafkatest"),
+	a.client, err = kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.ClientID(proxy.ExemptClientID),
 		kgo.Dialer(func(ctx context.Context, _, addr string) (net.Conn, error) {
 			return c.dialFrom(ctx, a.endpoint, addr)
 		}),

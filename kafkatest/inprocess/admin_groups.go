@@ -67,16 +67,23 @@ func (c *Cluster) Rebalance(ctx context.Context, group string) error {
 	return retry(ctx, func(ctx context.Context) error { return c.removeMembers(ctx, group) })
 }
 
-func (c *Cluster) rebalanceAll(ctx context.Context) error {
-	return retry(ctx, func(ctx context.Context) error {
+// rebalanceAll removes the members of all groups, and reports whether there were any.
+func (c *Cluster) rebalanceAll(ctx context.Context) (hadMembers bool, err error) {
+	err = retry(ctx, func(ctx context.Context) error {
 		groups, err := c.admin.tools.ListGroups(ctx)
+		if len(groups) > 0 {
+			err = nil // it is that of a node that is not the coordinator
+		}
 		for group := range groups {
-			if removeErr := c.removeMembers(ctx, group); removeErr != errNoMembers {
+			removeErr := c.removeMembers(ctx, group)
+			hadMembers = hadMembers || removeErr == nil
+			if removeErr != errNoMembers {
 				err = cmp.Or(err, removeErr)
 			}
 		}
 		return err
 	})
+	return hadMembers, err
 }
 
 func (c *Cluster) removeMembers(ctx context.Context, group string) error {

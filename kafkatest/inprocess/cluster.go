@@ -29,11 +29,14 @@ type Cluster struct {
 	proxy      *proxy.Proxy
 	admin      admin
 	history    history
+	attempts   attempts
 	goroutines sync.WaitGroup
 
-	mu       sync.Mutex // also protects the nodes
-	epoch    *epoch
-	isClosed bool
+	mu        sync.Mutex // also protects the nodes
+	epoch     *epoch
+	instances map[*instance]struct{} // of applications
+	lastChaos time.Time              // when its round started
+	isClosed  bool
 }
 
 // Start starts a cluster, and waits until all nodes are ready.
@@ -41,7 +44,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	if cfg.Nodes < 1 || cfg.Nodes > MaxNodes {
 		return nil, fmt.Errorf("%d nodes: the number must be between 1 and %d", cfg.Nodes, MaxNodes)
 	}
-	c := &Cluster{cfg: cfg, epoch: newEpoch()}
+	c := &Cluster{cfg: cfg, epoch: newEpoch(), instances: map[*instance]struct{}{}}
 	c.proxy = proxy.New(c.topicName)
 	err := c.addNodes()
 	if err == nil {
@@ -135,7 +138,7 @@ func (c *Cluster) dialFrom(ctx context.Context, from *network.Endpoint, addr str
 		return nil, network.Refused(addr)
 	}
 	dialed, accepted := from.Pipe(addr)
-	connection := proxy.Connection{Client: accepted, Node: toNode, NodeID: id, IsExempt: isAdmin}
+	connection := proxy.Connection{Client: accepted, Node: toNode, NodeID: id}
 	c.goroutines.Go(func() { c.proxy.Serve(connection) })
 	return dialed, nil
 }

@@ -13,8 +13,10 @@
 //	node.go, process.go             kill, power cut, stop, restart, pause
 //	partition.go, interception.go   faults of the network, and of requests
 //	admin*.go                       the cluster's own client: topics, leaders, groups, records
-//	plan.go, chaos.go               faults at given times, and their draw
-//	history.go, check.go            which faults happened; the check of an application
+//	application.go                  the supervisor of an application, which faults can kill
+//	plan*.go, chaos.go              faults at given times or events, and their draw
+//	history.go, hits.go             which faults happened, and which of them hit the application
+//	check.go                        the check of an application
 //
 // No goroutine waits for time while it holds a mutex, because that would stop the clock of testing/synctest.
 package inprocess

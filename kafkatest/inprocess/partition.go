@@ -1,6 +1,8 @@
 package inprocess
 
 import (
+	"time"
+
 	"odradek/faults"
 	"odradek/kafkatest/internal/network"
 )
@@ -14,6 +16,11 @@ func (c *Cluster) Block(isBlocked func(from, to int) bool) (unblock func()) {
 	c.epoch.undo = append(c.epoch.undo, unblock)
 	c.disconnectAdmin()
 	return unblock
+}
+
+// lag delays the records that a node gets from its leaders, until end is called. Its metadata is not delayed.
+func (c *Cluster) lag(node int, d time.Duration) (end func()) {
+	return c.network.Delay(node, c.Addrs(), d)
 }
 
 // links returns selected links among the nodes and the clients.

@@ -6,12 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"odradek/faults"
+	"odradek/kafkatest/internal/proxy"
 )
 
 // epoch has the faults since the last Heal.
@@ -75,7 +74,8 @@ func (c *Cluster) Heal(ctx context.Context) error {
 }
 
 // Inject carries out a plan in the background. Its times count from now. The faults at time 0 have begun when
-// Inject returns. over is closed when all have ended; a fault of a request waits for one until Heal.
+// Inject returns. over is closed when all have ended; a fault of a request, or one with a trigger, waits
+// beyond that until Heal.
 func (c *Cluster) Inject(plan faults.Plan) (over <-chan struct{}, _ error) {
 	if len(plan) == 0 {
 		return nil, errors.New("the plan has no fault; an example is: at 0s node 1 crash 5s")
@@ -93,24 +93,32 @@ func (c *Cluster) Inject(plan faults.Plan) (over <-chan struct{}, _ error) {
 
 // checkFault returns an error if the cluster cannot carry out a fault.
 func (c *Cluster) checkFault(f faults.Fault) error {
-	if f.ByOp || f.Trigger != "" {
+	if f.ByOp {
 		return errors.New("only the simulator has faults at disk operations; give a time")
 	}
+	if f.Trigger != "" {
+		_, err := parseTrigger(f.Trigger)
+		if err != nil {
+			return err
+		}
+	}
 	switch f.Kind {
-	case faults.Crash, faults.PowerCut, faults.Stop, faults.Pause:
-		return c.CheckNode(f.On)
+	case faults.Crash, faults.PowerCut, faults.Stop, faults.Pause, faults.Lag:
+		return c.CheckNode(max(f.On, 0)) // it is negative for "any" and "all"
 	case faults.Block:
 		return c.CheckNode(max(f.On, f.To))
 	case faults.Partition:
 		return c.CheckNode(slices.Max(f.Groups.Sides()))
-	case faults.FailRequest, faults.DropResponse:
+	case faults.FailRequest, faults.DropResponse, faults.DelayRequests:
 		_, _, err := parseInterception(f)
 		return err
-	case faults.MoveLeader, faults.MoveCoordinator, faults.MoveTxnCoordinator, faults.Rebalance:
+	}
+	if f.Kind.IsForApplications() {
 		return nil
 	}
-	return fmt.Errorf("only the simulator has %v; use crash, power-cut, stop, pause, partition, block, move-leader, "+
-		"move-coordinator, move-txn-coordinator, rebalance, fail or drop-response", f.Kind)
+	return fmt.Errorf("only the simulator has %v; use crash, power-cut, stop, pause, lag, partition, block, "+
+		"move-leader, move-coordinator, move-txn-coordinator, rebalance, add-member, abort, kill, fail, delay or "+
+		"drop-response", f.Kind)
 }
 
 // player carries out one plan. When ctx is done, its faults end at once.
@@ -125,7 +133,7 @@ type player struct {
 // newPlayer returns a player whose method play has to be called. The caller holds c.mu.
 func (c *Cluster) newPlayer(ctx context.Context) *player {
 	p := &player{Cluster: c, ctx: ctx, start: time.Now(), over: make(chan struct{})}
-	c.epoch.plans = append(c.epoch.plans, p.over)
+	c.epoch.plans = append(slices.DeleteFunc(slices.Clone(c.epoch.plans), isClosed), p.over)
 	return p
 }
 
@@ -144,10 +152,9 @@ func (p *player) play(plan faults.Plan, finish func()) (err error) {
 			if !sleep(p.ctx, f.At-time.Since(p.start)) {
 				return
 			}
-			switch f.Kind {
-			case faults.Stop, faults.MoveLeader, faults.MoveCoordinator, faults.MoveTxnCoordinator, faults.Rebalance:
+			if f.Trigger == "" && (f.Kind == faults.Stop || isAdministered(f.Kind)) {
 				p.active.Go(func() { p.report(p.begin(f)) }) // these take time
-			default:
+			} else {
 				p.report(p.begin(f))
 			}
 		}
@@ -161,12 +168,28 @@ func (p *player) report(err error) {
 	}
 }
 
-// begin begins a fault, and arranges its end.
+// begin begins a fault, or lets it wait for its trigger.
 func (p *player) begin(f faults.Fault) error {
-	if f.Kind == faults.FailRequest || f.Kind == faults.DropResponse {
-		return p.interceptUntil(p.ctx, f)
+	a := p.attempts.add(f)
+	if f.Trigger != "" {
+		return p.arm(f, a)
 	}
-	p.Record(f.String())
+	return p.cause(f, f.String(), a)
+}
+
+// cause causes a fault, and arranges its end. text is for the history.
+func (p *player) cause(f faults.Fault, text string, a *attempt) error {
+	switch f.Kind {
+	case faults.FailRequest, faults.DropResponse:
+		return p.interceptUntil(p.ctx, f, a.markHit)
+	case faults.KillApplication:
+		p.killApplications(text, a)
+		return nil
+	}
+	p.Record(text)
+	if p.affectsClients(f) {
+		a.markHit()
+	}
 	restart := func() { p.report(p.Restart(f.On)) }
 	switch f.Kind {
 	case faults.Crash:
@@ -180,12 +203,18 @@ func (p *player) begin(f faults.Fault) error {
 		p.endAfter(f.Delay, restart)
 	case faults.Pause:
 		p.endAfter(f.Until-f.At, p.Pause(f.On))
+	case faults.Lag:
+		p.endAfter(f.Until-f.At, p.lag(f.On, f.Delay))
 	case faults.Partition:
 		p.endAfter(f.Until-f.At, p.Block(f.Groups.Separate))
 	case faults.Block:
 		p.endAfter(f.Until-f.At, p.Block(func(from, to int) bool { return from == f.On && to == f.To }))
+	case faults.DelayRequests:
+		return p.delayRequests(f, a)
+	case faults.AddMember: // it needs the next heartbeats of the other members, so a trigger must not wait for it
+		p.active.Go(func() { p.report(p.administer(f, a)) })
 	default:
-		return p.administer(f)
+		return p.administer(f, a)
 	}
 	return nil
 }
@@ -197,63 +226,17 @@ func (p *player) endAfter(d time.Duration, end func()) {
 	})
 }
 
-// wildcardTimeout limits a fault for all topics or groups. Other faults may keep it from reaching some of them.
-const wildcardTimeout = 5 * time.Second
-
-// administer carries out a fault that an administrator could cause.
-func (p *player) administer(f faults.Fault) error {
-	if f.Name != faults.All {
-		err := p.administerOne(f)
-		if err != nil && p.ctx.Err() == nil {
-			return fmt.Errorf("%q: %w", f, err)
-		}
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(p.ctx, wildcardTimeout)
-	defer cancel()
-	err := p.administerAll(ctx, f.Kind)
-	if err != nil && p.ctx.Err() == nil {
-		p.cfg.Log(fmt.Sprintf("not completed: %v: %v", f, err))
-	}
-	return nil
-}
-
-func (p *player) administerOne(f faults.Fault) error {
-	switch f.Kind {
-	case faults.Rebalance:
-		return p.Rebalance(p.ctx, f.Name)
-	case faults.MoveCoordinator:
-		return p.MoveCoordinator(p.ctx, GroupCoordinator, f.Name)
-	case faults.MoveTxnCoordinator:
-		return p.MoveCoordinator(p.ctx, TransactionCoordinator, f.Name)
-	}
-	topic, number, hasPartition := strings.Cut(f.Name, ":")
-	if hasPartition {
-		partition, err := strconv.ParseInt(number, 10, 32)
-		if err != nil {
-			return fmt.Errorf("%q is not the number of a partition", number)
-		}
-		return p.MoveLeader(p.ctx, topic, int32(partition))
-	}
-	_, err := p.Leader(p.ctx, topic, 0) // the topic has to exist
+func (p *player) delayRequests(f faults.Fault, a *attempt) error {
+	api, err := parseAPI(f.Name)
 	if err != nil {
 		return err
 	}
-	return p.moveLeaders(p.ctx, func(name string, _ partitionState) bool { return name == topic })
-}
-
-func (p *player) administerAll(ctx context.Context, kind faults.Kind) error {
-	if kind == faults.Rebalance {
-		return p.rebalanceAll(ctx)
-	}
-	return p.moveLeaders(ctx, func(topic string, partition partitionState) bool {
-		moved := faults.MoveLeader
-		switch topic {
-		case coordinatorTopics[GroupCoordinator]:
-			moved = faults.MoveCoordinator
-		case coordinatorTopics[TransactionCoordinator]:
-			moved = faults.MoveTxnCoordinator
+	start, end := time.Now(), p.proxy.Delay(api, f.Delay)
+	p.endAfter(f.Until-f.At, func() {
+		end()
+		if !p.proxy.LastRequest(proxy.AnyNode, api).Before(start) {
+			a.markHit()
 		}
-		return moved == kind && len(partition.replicas) > 1
 	})
+	return nil
 }

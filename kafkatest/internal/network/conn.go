@@ -29,6 +29,7 @@ type Conn struct {
 	unread   bytes.Buffer
 	end      error // what Read returns after unread; nil: the peer may write more
 	isClosed bool
+	arrival  time.Time // of unread, if it is delayed
 
 	readDeadline, writeDeadline time.Time
 }
@@ -49,10 +50,10 @@ func (c *Conn) lock() (unlock func()) {
 // canReceive reports whether the link from the peer is open.
 func (c *Conn) canReceive() bool { return c.owner.network.isOpen(c.peer.owner.side, c.owner.side) }
 
-// Read implements net.Conn. Data that was written before a reset is delivered.
+// Read implements net.Conn. Data that was written before a reset is delivered, unless it is delayed.
 func (c *Conn) Read(p []byte) (int, error) {
 	defer c.lock()()
-	isReadable := func() bool { return (c.unread.Len() > 0 || c.end != nil) && c.canReceive() }
+	isReadable := func() bool { return (c.unread.Len() > 0 || c.end != nil) && c.canReceive() && !c.isDelayed() }
 	err := c.await("read", &c.readDeadline, isReadable)
 	if err != nil {
 		return 0, err
@@ -77,6 +78,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 	if isBroken() {
 		return 0, errBrokenPipe
 	}
+	c.peer.delayArrival()
 	c.peer.changed.Broadcast()
 	return c.peer.unread.Write(p)
 }
@@ -128,6 +130,10 @@ func (c *Conn) Reset() {
 func (c *Conn) close(end error) {
 	c.isClosed = true
 	delete(c.owner.network.conns, c)
+	if end == errReset && c.peer.isDelayed() {
+		c.peer.unread.Reset()
+		c.peer.arrival = time.Time{}
+	}
 	c.endStream(end)
 	c.changed.Broadcast()
 }

@@ -19,13 +19,17 @@ type Network struct {
 	sides     map[string]int // by address
 	listeners map[string]*listener
 	blocked   map[Link]int // number of blocks
+	delays    map[*delay]struct{}
 	conns     map[*Conn]struct{}
 	lastPort  uint16
 }
 
 // New returns a network with the given addresses, each "ip:port", and their sides.
 func New(sides map[string]int) *Network {
-	n := &Network{sides: sides, listeners: map[string]*listener{}, blocked: map[Link]int{}, conns: map[*Conn]struct{}{}}
+	n := &Network{
+		sides: sides, listeners: map[string]*listener{}, blocked: map[Link]int{},
+		delays: map[*delay]struct{}{}, conns: map[*Conn]struct{}{},
+	}
 	n.changed.L = &n.mu
 	return n
 }

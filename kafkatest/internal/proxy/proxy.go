@@ -5,11 +5,15 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/record"
 )
+
+// ExemptClientID is the client.id whose requests are never intercepted, and trigger nothing.
+const ExemptClientID = "kafkatest"
 
 // Request is a request of a client.
 type Request struct {
@@ -40,12 +44,20 @@ type Proxy struct {
 
 	mu           sync.Mutex
 	pending      []*Interception
+	triggers     []*Trigger
+	delays       map[kmsg.Key]time.Duration
+	refusals     int // calls of RefuseWrites that have not ended
+	generation   int // calls of RefuseWrites that have ended
 	acknowledged map[Partition]int64
+	lastRequests map[destination]time.Time
 }
 
 // New returns a proxy. topicName returns the name of a topic, or "" if there is none with the id.
 func New(topicName func(id [16]byte) string) *Proxy {
-	return &Proxy{topicName: topicName, acknowledged: map[Partition]int64{}}
+	return &Proxy{
+		topicName: topicName, delays: map[kmsg.Key]time.Duration{},
+		acknowledged: map[Partition]int64{}, lastRequests: map[destination]time.Time{},
+	}
 }
 
 // Add adds an interception. If several select a request, the oldest is used.
@@ -64,6 +76,23 @@ func (p *Proxy) Remove(x *Interception) bool {
 		p.pending = slices.Delete(p.pending, i, i+1)
 	}
 	return i >= 0
+}
+
+// Delay holds each request of an API for a time before it is passed on, until end is called. Delays add up.
+func (p *Proxy) Delay(api kmsg.Key, d time.Duration) (end func()) {
+	add := func(d time.Duration) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.delays[api] += d
+	}
+	add(d)
+	return func() { add(-d) }
+}
+
+func (p *Proxy) delayOf(api kmsg.Key) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.delays[api]
 }
 
 // selecting returns the pending interceptions that select a request.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -26,7 +27,6 @@ var errIntercepted = errors.New("intercepted")
 type Connection struct {
 	Client, Node net.Conn
 	NodeID       int
-	IsExempt     bool // from interceptions
 }
 
 // session passes on the frames of one connection, with a goroutine for each direction.
@@ -36,6 +36,8 @@ type session struct {
 	inFlight chan *exchange // in the order of the requests, which is that of the responses
 	last     *exchange      // nil: none yet
 	ended    chan struct{}  // closed when no more responses are passed on
+
+	generation int // of the proxy, when the connection was opened
 }
 
 // exchange is a request that waits for the response of the node.
@@ -45,9 +47,15 @@ type exchange struct {
 	done    chan struct{} // closed when the client has the response
 }
 
+// isExempt reports whether no fault applies to a request.
+func (r Request) isExempt() bool { return r.Body == nil || r.ClientID == ExemptClientID }
+
+func (r Request) api() kmsg.Key { return kmsg.Key(r.Body.Key()) }
+
 // Serve passes on requests and responses until the connection ends, and closes both its parts.
 func (p *Proxy) Serve(c Connection) {
 	s := &session{Connection: c, proxy: p, inFlight: make(chan *exchange, maxInFlight), ended: make(chan struct{})}
+	s.generation, _ = p.writeState()
 	var requests sync.WaitGroup
 	requests.Go(func() { s.end(repeat(s.passRequest)) })
 	s.end(repeat(s.passResponse))
@@ -93,15 +101,13 @@ func (s *session) passRequest() error {
 	parsed, _ := wire.ParseRequest(frame[sizeBytes:], wire.DefaultLimits) // the node deals with a malformed one
 	e := &exchange{done: make(chan struct{})}
 	e.request = Request{Node: s.NodeID, ClientID: parsed.ClientID, Body: parsed.Body}
-	if parsed.Body != nil && !s.IsExempt {
-		for _, x := range s.proxy.selecting(e.request) {
-			if x.Code == 0 {
-				e.drop = x
-				break
-			}
-			if s.proxy.use(x, e.request) {
-				return s.fail(parsed, x.Code)
-			}
+	if !e.request.isExempt() {
+		code, err := s.applyFaults(e)
+		if err != nil {
+			return err
+		}
+		if code != 0 {
+			return s.fail(parsed, code)
 		}
 	}
 	if hasResponse(parsed.Body) {
@@ -113,10 +119,42 @@ func (s *session) passRequest() error {
 		}
 	}
 	_, err = s.Node.Write(frame)
+	if err == nil && !hasResponse(parsed.Body) && !e.request.isExempt() {
+		s.proxy.fire(AckEvent(kmsg.Produce), e.request) // the client takes it for written
+	}
 	if err == nil && e.drop != nil {
 		return s.awaitResponses() // so that later requests are not carried out, too
 	}
 	return err
+}
+
+// applyFaults applies the faults that come before a request reaches its node. It returns the error code with which
+// the request fails, or 0.
+func (s *session) applyFaults(e *exchange) (code int16, _ error) {
+	api := e.request.api()
+	s.proxy.noteRequest(e.request)
+	if delay := s.proxy.delayOf(api); delay > 0 {
+		select {
+		case <-time.After(delay):
+		case <-s.ended:
+			return 0, net.ErrClosed
+		}
+	}
+	code, err := s.refusal(api)
+	if code != 0 || err != nil {
+		return code, err
+	}
+	for _, x := range s.proxy.selecting(e.request) {
+		if x.Code == 0 {
+			e.drop = x
+			break
+		}
+		if s.proxy.use(x, e.request) {
+			return x.Code, nil
+		}
+	}
+	s.proxy.fire(RequestEvent(api), e.request)
+	return s.refusal(api) // the trigger may have killed the application
 }
 
 func hasResponse(req kmsg.Request) bool {
@@ -163,22 +201,39 @@ func (s *session) passResponse() error {
 	default:
 		return errors.New("a response without a request")
 	}
-	produce, isProduce := e.request.Body.(*kmsg.ProduceRequest)
-	if isProduce || e.drop != nil {
-		resp, _, err := wire.ParseResponse(frame[sizeBytes:], e.request.Body)
-		if err != nil {
-			return err
-		}
-		if isProduce {
-			s.proxy.noteAcknowledged(produce, resp.(*kmsg.ProduceResponse))
-		}
-		if e.drop != nil && wire.ErrorCode(resp) == 0 && s.proxy.use(e.drop, e.request) {
-			return errIntercepted
-		}
+	err = s.inspectResponse(e, frame[sizeBytes:])
+	if err != nil {
+		return err
 	}
 	_, err = s.Client.Write(frame)
 	close(e.done)
 	return err
+}
+
+// inspectResponse applies the faults that come before a response reaches its client.
+func (s *session) inspectResponse(e *exchange, response []byte) error {
+	produce, isProduce := e.request.Body.(*kmsg.ProduceRequest)
+	if !isProduce && e.drop == nil && !s.proxy.awaitsResponse(e.request) {
+		return nil
+	}
+	resp, _, err := wire.ParseResponse(response, e.request.Body)
+	if err != nil {
+		return err
+	}
+	if isProduce {
+		s.proxy.noteAcknowledged(produce, resp.(*kmsg.ProduceResponse))
+	}
+	if wire.ErrorCode(resp) != 0 || e.request.isExempt() {
+		return nil
+	}
+	if e.drop != nil && s.proxy.use(e.drop, e.request) {
+		return errIntercepted
+	}
+	if isRebalancing(resp) {
+		s.proxy.fire(RebalanceEvent, e.request)
+	}
+	s.proxy.fire(AckEvent(e.request.api()), e.request)
+	return nil
 }
 
 // readFrame returns a frame with its size. It allocates as the bytes arrive.

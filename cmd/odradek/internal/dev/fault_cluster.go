@@ -7,8 +7,10 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os/exec"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"odradek/kafkatest/inprocess"
@@ -20,7 +22,9 @@ import (
 type FaultCluster struct {
 	Plan           // Data is not used
 	Seed *uint64   // of the chaos; nil: faults come only by command
-	Out  io.Writer // plans, faults, and the warnings of the nodes
+	Out  io.Writer // plans, faults, the warnings of the nodes, and the output of the application
+
+	Application []string // a program and its arguments, which the fault "app kill" applies to; nil: none
 
 	nodes *inprocess.Cluster
 	outMu sync.Mutex
@@ -36,6 +40,12 @@ func (p Plan) CommandAddr() string { return p.controllerAddr(1) }
 func (c *FaultCluster) Run(ctx context.Context) error {
 	if err := c.checkPorts(); err != nil {
 		return err
+	}
+	if len(c.Application) > 0 {
+		_, err := exec.LookPath(c.Application[0])
+		if err != nil {
+			return fmt.Errorf("the application cannot be started: %w", err)
+		}
 	}
 	listener, err := net.Listen("tcp", c.CommandAddr())
 	if err != nil {
@@ -57,6 +67,7 @@ func (c *FaultCluster) Run(ctx context.Context) error {
 	defer c.nodes.Close()
 	c.print(fmt.Sprintf("%d nodes in memory, numbered from 0; bootstrap servers: %s", c.Nodes, c.BootstrapServers()))
 	c.print("commands: odradek chaos, or POST to http://" + c.CommandAddr())
+	defer c.startApplication()()
 	c.setChaos(c.Seed)
 	defer c.setChaos(nil)
 	server := &http.Server{Handler: c.commands(), ReadHeaderTimeout: time.Minute}
@@ -66,6 +77,30 @@ func (c *FaultCluster) Run(ctx context.Context) error {
 		return nil
 	}
 	return err
+}
+
+// startApplication supervises the application, if there is one, until stop is called.
+func (c *FaultCluster) startApplication() (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	if len(c.Application) > 0 {
+		running.Go(func() { c.nodes.Supervise(ctx, c.runApplication) })
+	}
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// runApplication runs the application until it exits. When ctx is done, it is killed with its child processes.
+func (c *FaultCluster) runApplication(ctx context.Context) error {
+	cmd := exec.CommandContext(ctx, c.Application[0], c.Application[1:]...)
+	cmd.Stdout, cmd.Stderr = c.Out, c.Out
+	cmd.SysProcAttr = &syscall.SysProcAttr{}
+	terminateWithParent(cmd)
+	cmd.SysProcAttr.Setpgid = true
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	return cmd.Run()
 }
 
 func (c *FaultCluster) print(text string) {
@@ -106,5 +141,6 @@ func (c *FaultCluster) setChaos(seed *uint64) {
 		if err := c.nodes.EndFaults(); err != nil {
 			c.print("error: " + err.Error())
 		}
+		c.print(c.nodes.Hits().String())
 	}
 }

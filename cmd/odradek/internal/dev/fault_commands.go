@@ -106,6 +106,9 @@ func (c *FaultCluster) check(r *http.Request, allowsRepeats bool) (string, error
 	}
 	c.setChaos(nil)
 	result, err := c.nodes.Check(r.Context(), check)
+	if hits := c.nodes.Hits(); len(hits) > 0 {
+		result.Text += "\n" + hits.String()
+	}
 	if err == nil && !result.IsValid {
 		err = wrongResult(result.Text)
 	}

@@ -1,6 +1,6 @@
 //go:build synctests
 
-package kafkatest
+package watchdog
 
 // hasSynctestsTag says that the locks of franz-go let the clock of testing/synctest advance.
 const hasSynctestsTag = true

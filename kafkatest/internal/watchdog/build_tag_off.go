@@ -1,5 +1,5 @@
 //go:build !synctests
 
-package kafkatest
+package watchdog
 
 const hasSynctestsTag = false
