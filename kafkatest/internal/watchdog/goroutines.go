@@ -37,7 +37,9 @@ func submatch(pattern *regexp.Regexp, text string) string {
 
 func (g goroutine) waitsForLock() bool { return strings.Contains(g.state, "Mutex") }
 
-func (g goroutine) isAtWork() bool { return g.state == "running" || g.state == "runnable" || g.state == "syscall" }
+func (g goroutine) isAtWork() bool {
+	return g.state == "running" || g.state == "runnable" || g.state == "syscall"
+}
 
 // findBlockers returns the goroutines that stop the clock of a bubble, or nil if one of its goroutines is at work.
 func findBlockers(all []goroutine, bubble string) (blockers []goroutine) {
