@@ -21,7 +21,11 @@ type backupListCmd struct {
 func (c *backupListCmd) Run() error {
 	return withBackup(c.URL, func(b *backup) error {
 		table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-		fmt.Fprintf(table, "TIME\t%s\tOFFSETS\tBYTES\n", map[bool]string{true: "TOPICS", false: "TOPIC-ID"}[c.Topic == ""])
+		column := "TOPICS"
+		if c.Topic != "" {
+			column = "TOPIC-ID"
+		}
+		fmt.Fprintf(table, "TIME\t%s\tOFFSETS\tBYTES\n", column)
 		err := b.scan(func(s tier.Scanner) error {
 			for _, checkpoint := range b.head.All() {
 				image, err := checkpoint.Read(s.Task, s.Requests)

@@ -60,7 +60,12 @@ func (c *topicRestoreCmd) restoreFromStore(ctx context.Context) error {
 }
 
 // create creates a topic like the one in the backup, with the restoringConfigs.
-func (c *topicRestoreCmd) create(ctx context.Context, cl *kgo.Client, like *meta.Topic, configs map[string]string) error {
+func (c *topicRestoreCmd) create(
+	ctx context.Context,
+	cl *kgo.Client,
+	like *meta.Topic,
+	configs map[string]string,
+) error {
 	values := map[string]*string{}
 	for _, set := range []map[string]string{configs, restoringConfigs} {
 		for name, value := range set {

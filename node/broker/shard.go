@@ -167,7 +167,7 @@ func (s *shard) addMetrics(out *machine.Scrape) {
 	s.conns.errors.addMetrics(out)
 	out.Add(metrics.Denials, s.authorizer.Denials())
 	s.quotas.addMetrics(out)
-	s.limits.AddMetrics(out, s.image.Usage())
+	s.limits.AddMetrics(out, s.image.Owners().Usage())
 	s.replicas.AddMetrics(out)
 	s.coordinators.addMetrics(out)
 	s.shareSessions.AddMetrics(out)

@@ -83,7 +83,7 @@ func (trafficRequest) Serve(s *shard, _ int, reply func(trafficRows)) {
 	t.until = s.Now.Mono + trafficRetention
 	rows := t.clients.appendTo(nil, wire.ClientTraffic, wire.OtherClientsTraffic)
 	rows = t.users.appendTo(rows, wire.UserTraffic, wire.OtherUsersTraffic)
-	limits := s.limits.AppendRows(nil, s.image.Usage())
+	limits := s.limits.AppendRows(nil, s.image.Owners().Usage())
 	if s.Index == 1 {
 		limits = s.replicas.AppendPrefixRows(limits)
 	}

@@ -113,7 +113,7 @@ func (l *leader) createDeadLetterTopic() {
 		Topic: l.settings.deadLetterTopic, NumPartitions: -1, ReplicationFactor: -1,
 		Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: enableConfig, Value: new("true")}},
 	}}
-	wire.SetTopicOwner(req, l.all.Image.Owner(meta.ResourceGroup, l.key.Group))
+	wire.SetTopicOwner(req, l.all.Image.Owners().Of(meta.ResourceGroup, l.key.Group))
 	l.all.replicas.SendToController(req, func(resp kmsg.Response) {
 		var err error = kerr.RequestTimedOut
 		if resp != nil {

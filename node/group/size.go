@@ -49,15 +49,16 @@ func (s *sizes) touch(id string) {
 func (c *Coordinator) TakeResized(visit func(id string, size int64)) {
 	s := &c.offsets.sizes
 	for _, id := range s.resized {
-		visit(id, c.sizeOf(id))
+		visit(id, s.of(id, c.groups[id]))
 	}
 	clear(s.resized)
 	s.resized = s.resized[:0]
 }
 
-func (c *Coordinator) sizeOf(id string) int64 {
-	size := c.offsets.sizes.byGroup[id]
-	switch g := c.groups[id].(type) {
+// of returns the size of a group, which is nil if there are only offsets.
+func (s *sizes) of(id string, in group) int64 {
+	size := s.byGroup[id]
+	switch g := in.(type) {
 	case nil:
 		return size
 	case *classicGroup:
@@ -80,7 +81,7 @@ func (c *Coordinator) countRecord(kind int16, r Record) {
 	size := int64(fixed + len(r.Value))
 	switch kind {
 	case keyMemberMetadata, keyShareMemberMetadata: // with the fixed part of two assignments, which may come later
-		subscription, _ := c.subscriptionSizeOf(id, key.String(), nil)
+		subscription, _ := subscriptionSizeIn(c.groups[id], key.String(), nil)
 		size += int64(2*fixed) + subscription
 	case keyTargetAssignment, keyCurrentAssignment, keyShareTargetAssignment, keyShareCurrentAssignment:
 		size = int64(assignmentFactor * len(r.Value))
@@ -106,10 +107,10 @@ func subscriptionSize(topics []string, protocols []kmsg.JoinGroupRequestProtocol
 	return size
 }
 
-// subscriptionSizeOf returns subscriptionSize for a member that is named by its id or by its instance id.
-func (c *Coordinator) subscriptionSizeOf(group, member string, instance *string) (size int64, exists bool) {
+// subscriptionSizeIn returns subscriptionSize for a member that is named by its id or by its instance id.
+func subscriptionSizeIn(in group, member string, instance *string) (size int64, exists bool) {
 	var m *consumerMember
-	switch g := c.groups[group].(type) {
+	switch g := in.(type) {
 	case *classicGroup:
 		if instance != nil {
 			member = g.staticMembers[*instance]
@@ -168,7 +169,7 @@ func (c *Coordinator) Growth(req kmsg.Request) coordinator.Growth {
 	case *kmsg.JoinGroupRequest:
 		return c.memberGrowth(req.Group, req.MemberID, req.InstanceID, subscriptionSize(nil, req.Protocols), true)
 	case *kmsg.SyncGroupRequest:
-		return c.syncGrowth(req)
+		return c.offsets.sizes.syncGrowth(req)
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		if req.MemberEpoch >= joinEpoch {
 			size := subscriptionSize(req.SubscribedTopicNames, nil)
@@ -199,26 +200,26 @@ func (c *Coordinator) memberGrowth(group, member string, instance *string, size 
 	if size == 0 && !joins {
 		return g
 	}
-	switch old, exists := c.subscriptionSizeOf(group, member, instance); {
+	switch old, exists := subscriptionSizeIn(c.groups[group], member, instance); {
 	case exists:
 		g.Bytes = max(size-old, 0)
 	case joins:
-		g.Bytes = memberBytes + int64(len(member)) + size + c.newGroupSize(group)
+		g.Bytes = memberBytes + int64(len(member)) + size + newGroupSize(c.groups[group], group)
 	}
 	return g
 }
 
 // newGroupSize returns the size of an empty group, or 0 if the group exists.
-func (c *Coordinator) newGroupSize(id string) int64 {
-	if c.groups[id] != nil {
+func newGroupSize(existing group, id string) int64 {
+	if existing != nil {
 		return 0
 	}
 	return int64(groupBytes + len(id))
 }
 
 // syncGrowth is Growth for assignments. They are compared with the whole record of the last generation.
-func (c *Coordinator) syncGrowth(req *kmsg.SyncGroupRequest) coordinator.Growth {
-	size := -c.offsets.sizes.byKey[string(classicKey(req.Group).AppendTo(nil))]
+func (s *sizes) syncGrowth(req *kmsg.SyncGroupRequest) coordinator.Growth {
+	size := -s.byKey[string(classicKey(req.Group).AppendTo(nil))]
 	for _, a := range req.GroupAssignment {
 		size += int64(len(a.MemberAssignment))
 	}
@@ -228,7 +229,7 @@ func (c *Coordinator) syncGrowth(req *kmsg.SyncGroupRequest) coordinator.Growth 
 // commitGrowth is Growth for offsets. producer is that of their transaction, or nil. One pending offset beside a
 // committed one does not count.
 func (c *Coordinator) commitGrowth(req *kmsg.OffsetCommitRequest, producer *int64) coordinator.Growth {
-	g := coordinator.Growth{ID: req.Group, Bytes: c.newGroupSize(req.Group)}
+	g := coordinator.Growth{ID: req.Group, Bytes: newGroupSize(c.groups[req.Group], req.Group)}
 	for _, t := range req.Topics {
 		topic := t.Topic
 		if req.Version >= 10 {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"odradek/node/access"
-	"odradek/node/access/limit"
 	"odradek/node/access/quota"
 	"odradek/node/env"
 )
@@ -31,14 +30,13 @@ type Image struct {
 	brokers        map[int32]*Broker
 	brokerIDs      []int32 // ascending
 	quotas         quota.Limits
-	prefixLimits   []PrefixLimit // sorted
+	prefixLimits   PrefixLimits
 	configs        map[resource]ConfigSet
 	features       map[string]int16 // finalized levels
 	nextProducerID int64
 	acls           *access.Set
 
-	owners map[resource]string // of the topics and groups that have one
-	usage  limit.Usage         // estimate of a snapshot, in bytes; see growth
+	owners Owners // with the estimated size of a snapshot; see growth
 }
 
 // Topic is a topic and its partitions, by ascending index (0, 1, 2, ...).
@@ -109,7 +107,7 @@ func NewImage() *Image {
 		credentials:    map[string][]env.Credential{},
 		brokers:        map[int32]*Broker{},
 		configs:        map[resource]ConfigSet{},
-		owners:         map[resource]string{},
+		owners:         Owners{byResource: map[resource]string{}},
 		features:       map[string]int16{},
 	}
 }

@@ -25,7 +25,7 @@ func (im *Image) Replay(offset int64, r Record) error {
 		return fmt.Errorf("offset %d: %T: %w", offset, r, err)
 	}
 	im.version = offset
-	im.charge(res, growth)
+	im.owners.charge(res, growth, im.exists(res))
 	return nil
 }
 
@@ -63,9 +63,9 @@ func (im *Image) apply(r Record) error {
 	case *ConfigRecord:
 		im.setConfig(r)
 	case *PrefixLimit:
-		im.setPrefixLimit(r)
+		im.prefixLimits = im.prefixLimits.with(r)
 	case *OwnerRecord:
-		im.setOwner(r)
+		r.applyTo(im)
 	case *AccessControlEntryRecord:
 		return im.addACL(r)
 	case *RemoveAccessControlEntryRecord:

@@ -24,10 +24,10 @@ func (im *Image) growth(r Record) int {
 	case *RemoveTopicRecord:
 		return -im.topicSize(im.topics[r.TopicID])
 	case *PartitionRecord:
-		return partitionSize(r.Replicas) - im.storedPartitionSize(PartitionKey{r.TopicID, r.PartitionID})
+		return partitionSize(r.Replicas) - im.Partition(PartitionKey{r.TopicID, r.PartitionID}).size()
 	case *PartitionChangeRecord:
 		if r.Replicas != nil {
-			return partitionSize(r.Replicas) - im.storedPartitionSize(PartitionKey{r.TopicID, r.PartitionID})
+			return partitionSize(r.Replicas) - im.Partition(PartitionKey{r.TopicID, r.PartitionID}).size()
 		}
 	case *RemoteLogRecord:
 		if t := im.topics[r.TopicID]; t != nil && t.remoteLogs[r.PartitionID] == nil {
@@ -41,12 +41,12 @@ func (im *Image) growth(r Record) int {
 
 func partitionSize(replicas []int32) int { return partitionBytes + replicaBytes*len(replicas) }
 
-// storedPartitionSize returns the size of a partition, or 0 if it does not exist.
-func (im *Image) storedPartitionSize(key PartitionKey) int {
-	if p := im.Partition(key); p != nil {
-		return partitionSize(p.Replicas)
+// size returns the size of a partition, or 0 for nil.
+func (p *Partition) size() int {
+	if p == nil {
+		return 0
 	}
-	return 0
+	return partitionSize(p.Replicas)
 }
 
 // topicSize returns the size of a topic with its partitions and configs. t may be nil.
@@ -58,13 +58,13 @@ func (im *Image) topicSize(t *Topic) int {
 	for i := range t.Partitions {
 		size += partitionSize(t.Partitions[i].Replicas)
 	}
-	return size + im.configsSize(resource{ResourceTopic, t.Name})
+	return size + im.Configs(ResourceTopic, t.Name).size(t.Name)
 }
 
-// configsSize returns the size of the configs of a resource.
-func (im *Image) configsSize(res resource) (size int) {
-	for _, c := range im.configs[res] {
-		size += configSize(res.name, c.Name, c.Value)
+// size returns the size of the configs of a resource with a name.
+func (s ConfigSet) size(resource string) (size int) {
+	for _, c := range s {
+		size += configSize(resource, c.Name, c.Value)
 	}
 	return size
 }
@@ -95,7 +95,7 @@ func (im *Image) accessGrowth(r Record) int {
 	case *ClientQuotaRecord:
 		return im.quotaGrowth(r)
 	case *PrefixLimit:
-		return r.size() - im.PrefixLimit(r.Prefix).size()
+		return r.size() - im.PrefixLimits().Get(r.Prefix).size()
 	case *CredentialRecord:
 		return credentialSize(r.Credential) - im.storedCredentialSize(r.User, r.Mechanism)
 	case *RemoveCredentialRecord:

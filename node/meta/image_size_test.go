@@ -11,7 +11,7 @@ import (
 	"odradek/node/env"
 )
 
-func (im *Image) size() int { return int(im.usage.Total()) }
+func (im *Image) size() int { return int(im.owners.usage.Total()) }
 
 func TestTheSizeOfAnImageDoesNotDependOnItsHistory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

@@ -26,8 +26,8 @@ func (im *Image) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		_ = im.featureRecords(yield) && im.brokerRecords(yield) && im.topicRecords(yield) &&
 			im.configRecords(yield) && im.quotaRecords(yield) && im.producerRecords(yield) &&
-			im.credentialRecords(yield) && im.aclRecords(yield) && im.ownerRecords(yield) &&
-			im.prefixLimitRecords(yield)
+			im.credentialRecords(yield) && im.aclRecords(yield) && im.owners.records(yield) &&
+			im.prefixLimits.records(yield)
 	}
 }
 

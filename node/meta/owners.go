@@ -29,13 +29,56 @@ func (r *OwnerRecord) fields(c *codec) {
 	c.taggedFields()
 }
 
-// Owner returns the principal to which a topic or the configs of a group are charged, or limit.NoOwner.
-func (im *Image) Owner(resourceType int8, name string) string {
-	return im.owners[resource{resourceType, name}]
+// applyTo replays the record.
+func (r *OwnerRecord) applyTo(im *Image) {
+	if res := (resource{r.ResourceType, r.ResourceName}); im.exists(res) && r.Principal != limit.NoOwner {
+		im.owners.move(res, im.resourceSize(res), r.Principal)
+	}
+}
+
+// Owners has the principals to which the metadata are charged.
+type Owners struct {
+	byResource map[resource]string
+	usage      limit.Usage
+}
+
+// Owners returns the owners of the metadata.
+func (im *Image) Owners() *Owners { return &im.owners }
+
+// Of returns the principal to which a topic or the configs of a group are charged, or limit.NoOwner.
+func (o *Owners) Of(resourceType int8, name string) string {
+	return o.byResource[resource{resourceType, name}]
 }
 
 // Usage returns the size of the metadata, by owner.
-func (im *Image) Usage() *limit.Usage { return &im.usage }
+func (o *Owners) Usage() *limit.Usage { return &o.usage }
+
+// charge counts the growth by a record that was applied to a resource, which may have ceased to exist.
+func (o *Owners) charge(res resource, growth int, exists bool) {
+	owner := o.byResource[res]
+	o.usage.Add(owner, int64(growth))
+	if owner != limit.NoOwner && !exists {
+		o.usage.Add(owner, -ownerSize(res, owner))
+		delete(o.byResource, res)
+	}
+}
+
+// move gives a resource of a size to another owner.
+func (o *Owners) move(res resource, size int64, to string) {
+	from := o.byResource[res]
+	o.usage.Add(from, -size-ownerSize(res, from))
+	o.byResource[res] = to
+	o.usage.Add(to, size+ownerSize(res, to))
+}
+
+func (o *Owners) records(yield func(Record) bool) bool {
+	for _, res := range slices.SortedFunc(maps.Keys(o.byResource), resource.compare) {
+		if !yield(&OwnerRecord{res.kind, res.name, o.byResource[res]}) {
+			return false
+		}
+	}
+	return true
+}
 
 // resourceOf returns the topic or group to whose size a record belongs, or the zero value.
 func (im *Image) resourceOf(r Record) resource {
@@ -70,13 +113,12 @@ func (im *Image) exists(res resource) bool {
 	return res.kind == ResourceGroup && len(im.configs[res]) > 0
 }
 
-// resourceSize returns the size of a topic or of the configs of a group, with its OwnerRecord.
+// resourceSize returns the size of a topic or of the configs of a group, without its OwnerRecord.
 func (im *Image) resourceSize(res resource) int64 {
-	size := im.configsSize(res)
 	if res.kind == ResourceTopic {
-		size = im.topicSize(im.byName[res.name])
+		return int64(im.topicSize(im.byName[res.name]))
 	}
-	return int64(size) + ownerSize(res, im.owners[res])
+	return int64(im.configs[res].size(res.name))
 }
 
 func ownerSize(res resource, owner string) int64 {
@@ -84,36 +126,6 @@ func ownerSize(res resource, owner string) int64 {
 		return 0
 	}
 	return int64(recordBytes + len(res.name) + len(owner))
-}
-
-// charge counts the growth by a record that was applied to a resource.
-func (im *Image) charge(res resource, growth int) {
-	owner := im.owners[res]
-	im.usage.Add(owner, int64(growth))
-	if owner != limit.NoOwner && !im.exists(res) {
-		im.usage.Add(owner, -ownerSize(res, owner))
-		delete(im.owners, res)
-	}
-}
-
-// setOwner moves a resource to another owner.
-func (im *Image) setOwner(r *OwnerRecord) {
-	res := resource{r.ResourceType, r.ResourceName}
-	if !im.exists(res) || r.Principal == limit.NoOwner {
-		return
-	}
-	im.usage.Add(im.owners[res], -im.resourceSize(res))
-	im.owners[res] = r.Principal
-	im.usage.Add(r.Principal, im.resourceSize(res))
-}
-
-func (im *Image) ownerRecords(yield func(Record) bool) bool {
-	for _, res := range slices.SortedFunc(maps.Keys(im.owners), resource.compare) {
-		if !yield(&OwnerRecord{res.kind, res.name, im.owners[res]}) {
-			return false
-		}
-	}
-	return true
 }
 
 // Charge returns the records of a client's decision, followed by those that make the client the owner of what it adds
@@ -125,15 +137,15 @@ func (c *Controller) Charge(client limit.Client, records []Record) ([]Record, *l
 		growth += int64(im.growth(r))
 	}
 	for _, res := range im.extendedResources(client, records) {
-		if old := im.owners[res]; old != client.Principal {
-			moved += im.resourceSize(res)
+		if old := im.owners.byResource[res]; old != client.Principal {
+			moved += im.resourceSize(res) + ownerSize(res, old)
 			growth += ownerSize(res, client.Principal) - ownerSize(res, old)
 		}
 		// also for the same owner: a group may be without configs between two of the records
 		records = append(records, &OwnerRecord{res.kind, res.name, client.Principal})
 	}
 	rule := limit.NewRule(limit.Metadata, c.settings.effective())
-	return records, rule.Check(&im.usage, client, growth, moved)
+	return records, rule.Check(&im.owners.usage, client, growth, moved)
 }
 
 // extendedResources returns the resources to which the records of a tenant add.

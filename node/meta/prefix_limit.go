@@ -34,28 +34,58 @@ func (l PrefixLimit) size() int {
 	return recordBytes + len(l.Prefix)
 }
 
-// PrefixLimits returns the limits of all prefixes that have one, sorted. The slice is valid until the next Replay.
-func (im *Image) PrefixLimits() []PrefixLimit { return im.prefixLimits }
+// PrefixLimits are the limits of all prefixes that have one, sorted by prefix.
+type PrefixLimits []PrefixLimit
 
-// PrefixLimit returns the limits of exactly this prefix.
-func (im *Image) PrefixLimit(prefix string) PrefixLimit {
-	if at, found := im.findPrefix(prefix); found {
-		return im.prefixLimits[at]
+// PrefixLimits returns the limits of the prefixes. They are valid until the next Replay.
+func (im *Image) PrefixLimits() PrefixLimits { return im.prefixLimits }
+
+// Get returns the limits of exactly this prefix.
+func (all PrefixLimits) Get(prefix string) PrefixLimit {
+	if at, found := all.find(prefix); found {
+		return all[at]
 	}
 	return PrefixLimit{Prefix: prefix}
 }
 
-// LimitsOf returns all limits that apply to a topic, which need not exist.
-func (im *Image) LimitsOf(topic string) (all []PrefixLimit) {
-	if len(im.prefixLimits) == 0 || IsInternal(topic) {
+// Of returns all limits that apply to a topic, which need not exist.
+func (all PrefixLimits) Of(topic string) (limits []PrefixLimit) {
+	if len(all) == 0 || IsInternal(topic) {
 		return nil
 	}
 	for end := range len(topic) {
-		if at, found := im.findPrefix(topic[:end+1]); found {
-			all = append(all, im.prefixLimits[at])
+		if at, found := all.find(topic[:end+1]); found {
+			limits = append(limits, all[at])
 		}
 	}
+	return limits
+}
+
+func (all PrefixLimits) find(prefix string) (at int, found bool) {
+	return slices.BinarySearchFunc(all, prefix, func(l PrefixLimit, prefix string) int {
+		return cmp.Compare(l.Prefix, prefix)
+	})
+}
+
+// with returns the limits after a record. It changes them in place.
+func (all PrefixLimits) with(l *PrefixLimit) PrefixLimits {
+	at, found := all.find(l.Prefix)
+	if found {
+		all = slices.Delete(all, at, at+1)
+	}
+	if l.size() > 0 {
+		all = slices.Insert(all, at, *l)
+	}
 	return all
+}
+
+func (all PrefixLimits) records(yield func(Record) bool) bool {
+	for _, l := range all {
+		if !yield(&l) {
+			return false
+		}
+	}
+	return true
 }
 
 // TopicsWithPrefix iterates by name over the topics of a prefix. Do not call Replay during the iteration.
@@ -75,29 +105,4 @@ func (im *Image) PartitionsWithPrefix(prefix string) (count int64) {
 		count += int64(len(t.Partitions))
 	}
 	return count
-}
-
-func (im *Image) findPrefix(prefix string) (at int, found bool) {
-	return slices.BinarySearchFunc(im.prefixLimits, prefix, func(l PrefixLimit, prefix string) int {
-		return cmp.Compare(l.Prefix, prefix)
-	})
-}
-
-func (im *Image) setPrefixLimit(l *PrefixLimit) {
-	at, found := im.findPrefix(l.Prefix)
-	if found {
-		im.prefixLimits = slices.Delete(im.prefixLimits, at, at+1)
-	}
-	if l.size() > 0 {
-		im.prefixLimits = slices.Insert(im.prefixLimits, at, *l)
-	}
-}
-
-func (im *Image) prefixLimitRecords(yield func(Record) bool) bool {
-	for _, l := range im.prefixLimits {
-		if !yield(&l) {
-			return false
-		}
-	}
-	return true
 }

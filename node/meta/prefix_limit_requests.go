@@ -36,7 +36,7 @@ func (c *Controller) alterPrefixLimit(
 		return nil, fmt.Errorf("the topic prefix %q is named more than once", *name)
 	}
 	earlier[*name] = true
-	old := c.image.PrefixLimit(*name)
+	old := c.image.PrefixLimits().Get(*name)
 	next := old
 	for _, op := range entry.Ops {
 		if err := next.alter(op); err != nil {
@@ -69,15 +69,17 @@ func (l *PrefixLimit) alter(op kmsg.AlterClientQuotasRequestEntryOp) error {
 	return nil
 }
 
-// DescribeQuotas responds to DescribeClientQuotas. Only a filter with the type of topic prefixes selects these, since
-// Kafka's tools do not know it.
-func (im *Image) DescribeQuotas(req *kmsg.DescribeClientQuotasRequest) *kmsg.DescribeClientQuotasResponse {
-	if len(req.Components) != 1 || req.Components[0].EntityType != wire.TopicPrefixEntity {
-		return im.quotas.Describe(req)
-	}
+// SelectsPrefixes reports whether DescribeClientQuotas asks for the limits of prefixes. Only a filter with their type
+// does, since Kafka's tools do not know it.
+func SelectsPrefixes(req *kmsg.DescribeClientQuotasRequest) bool {
+	return len(req.Components) == 1 && req.Components[0].EntityType == wire.TopicPrefixEntity
+}
+
+// Describe responds to a request for which SelectsPrefixes holds.
+func (all PrefixLimits) Describe(req *kmsg.DescribeClientQuotasRequest) *kmsg.DescribeClientQuotasResponse {
 	resp, filter := req.ResponseKind().(*kmsg.DescribeClientQuotasResponse), req.Components[0]
 	resp.Entries = []kmsg.DescribeClientQuotasResponseEntry{}
-	for _, l := range im.prefixLimits {
+	for _, l := range all {
 		isNamed := filter.MatchType == kmsg.QuotasMatchTypeExact && filter.Match != nil && *filter.Match == l.Prefix
 		if isNamed || filter.MatchType == kmsg.QuotasMatchTypeAny {
 			resp.Entries = append(resp.Entries, l.describe())
@@ -111,7 +113,7 @@ func (p *partitionLimiter) begin() { p.counts = map[string]int64{} }
 
 // check returns an error if a topic cannot get more partitions.
 func (p *partitionLimiter) check(topic string, more int) *responseError {
-	for _, l := range p.image.LimitsOf(topic) {
+	for _, l := range p.image.PrefixLimits().Of(topic) {
 		if l.Partitions <= 0 {
 			continue
 		}
@@ -131,7 +133,7 @@ func (p *partitionLimiter) check(topic string, more int) *responseError {
 
 // add counts the partitions that a topic gets, after check.
 func (p *partitionLimiter) add(topic string, more int) {
-	for _, l := range p.image.LimitsOf(topic) {
+	for _, l := range p.image.PrefixLimits().Of(topic) {
 		p.counts[l.Prefix] += int64(more)
 	}
 }

@@ -33,8 +33,8 @@ type RemoteLog struct {
 	// IsDownloading means that the leader's log is incomplete, because it is being copied from the Backup.
 	IsDownloading bool
 	// IsRestored means that the last "odradek cluster recover" has found no replica, and continued at RestoredEnd. A
-	// Backup of group offsets has it only until they are lowered to these ends in the local log. RestoredEnd is then the
-	// offset after the lowered ones.
+	// Backup of group offsets has it only until they are lowered to these ends in the local log. RestoredEnd is then
+	// the offset after the lowered ones.
 	IsRestored  bool
 	RestoredEnd int64
 }
@@ -193,7 +193,7 @@ func (c *Controller) AlterRemoteLog(
 	if old.Kind == Tiered && next.Kind == Tiered {
 		next.Start = max(next.Start, old.Start)
 	}
-	owner := limit.Tenant(c.image.Owner(ResourceTopic, t.Name))
+	owner := limit.Tenant(c.image.Owners().Of(ResourceTopic, t.Name))
 	records, refusal := c.Charge(owner, []Record{&RemoteLogRecord{t.ID, p.Index, next}})
 	if refusal != nil {
 		return nil, kerr.PolicyViolation

@@ -113,7 +113,14 @@ func Decide(r Request) (*Plan, error) {
 	d.image = chosen.image
 	d.listVoters(chosen)
 	isUnused := chosen.node == r.Own && chosen.isUnusedRecovery()
-	err = cmp.Or(d.placeLog(chosen), d.addFeatures(), d.adoptLogs(), d.replaceBrokers(), d.rewriteRecords(), d.checkDamage())
+	err = cmp.Or(
+		d.placeLog(chosen),
+		d.addFeatures(),
+		d.adoptLogs(),
+		d.replaceBrokers(),
+		d.rewriteRecords(),
+		d.checkDamage(),
+	)
 	if err != nil {
 		return nil, err
 	}

@@ -51,7 +51,7 @@ func (u *prefixUsage) bytes() int64 { return u.own + u.others }
 
 // configure takes the limits of a prefix from the image. The topics of the prefix have to be configured afterwards.
 func (p *prefixLimits) configure(prefix string) {
-	l := p.shard.image.PrefixLimit(prefix)
+	l := p.shard.image.PrefixLimits().Get(prefix)
 	switch {
 	case l.StoredBytes <= 0:
 		delete(p.byPrefix, prefix)
@@ -80,7 +80,7 @@ func (p *prefixLimits) prefixes() []string { return slices.Sorted(maps.Keys(p.by
 
 // of returns the prefixes that apply to a topic.
 func (p *prefixLimits) of(topic string) (all []*prefixUsage) {
-	for _, l := range p.shard.image.LimitsOf(topic) {
+	for _, l := range p.shard.image.PrefixLimits().Of(topic) {
 		if u := p.byPrefix[l.Prefix]; u != nil {
 			all = append(all, u)
 		}

@@ -59,7 +59,7 @@ func (s *Set) countProducers(r *Replica) {
 	}
 	if count > p.count {
 		im, name := s.shard.image, r.topic.name
-		p.add(s.Limits, cmp.Or(im.ACLs().OnlyWriter(name), im.Owner(meta.ResourceTopic, name)), count-p.count)
+		p.add(s.Limits, cmp.Or(im.ACLs().OnlyWriter(name), im.Owners().Of(meta.ResourceTopic, name)), count-p.count)
 	}
 	p.shrink(s.Limits, count)
 }

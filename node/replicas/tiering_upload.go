@@ -46,8 +46,8 @@ func (j *tieringJob) isOverdue() bool {
 	waited := r.s.Now.Mono - r.tiering.waitingSince
 	localMs := r.topic.config.Tiering.LocalRetentionMs
 	isExpired := j.kind == meta.Tiered && localMs >= 0 && waited.Milliseconds() >= localMs
-	hasLoweredOffsets := j.kind == meta.Backup && r.remote.End() < r.remote.RestoredEnd // see meta.RemoteLog
-	return isExpired || hasLoweredOffsets || waited >= r.s.shard.staticConfig.Duration(config.OdradekRemoteUploadIntervalMs)
+	hasLowered := j.kind == meta.Backup && r.remote.End() < r.remote.RestoredEnd // offsets; see meta.RemoteLog
+	return isExpired || hasLowered || waited >= r.s.shard.staticConfig.Duration(config.OdradekRemoteUploadIntervalMs)
 }
 
 // uploadEnd returns the offset up to which a tiered log is uploaded now.

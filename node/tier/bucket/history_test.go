@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	_ "odradek/internal/fixedseed"
 )
 
 func TestTheHistoryHasACheckpointForEachHourOfTheDelay(t *testing.T) {

@@ -45,7 +45,10 @@ type Keeper struct {
 
 // NewKeeper returns the keeper of a node. It does nothing if the node has no store.
 func NewKeeper(node *local.Node, history *quorum.History, epoch func() *machine.Scope) *Keeper {
-	requests := tier.Requests{Timeout: node.Config.Duration(config.OdradekRemoteTimeoutMs), Traffic: []*tier.Traffic{{}}}
+	requests := tier.Requests{
+		Timeout: node.Config.Duration(config.OdradekRemoteTimeoutMs),
+		Traffic: []*tier.Traffic{{}},
+	}
 	return &Keeper{node: node, history: history, epoch: epoch, requests: requests}
 }
 

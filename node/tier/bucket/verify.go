@@ -75,7 +75,15 @@ func (v *Verifier) verifyPartition(p meta.PartitionKey, objects []tier.Listed) e
 		if !tier.IsDamage(err) {
 			return err
 		}
-		v.add(meta.RemoteDamage{Partition: p, From: max(o.Base, l.Start), To: o.End, Version: l.Version, Cause: err.Error()})
+		v.add(
+			meta.RemoteDamage{
+				Partition: p,
+				From:      max(o.Base, l.Start),
+				To:        o.End,
+				Version:   l.Version,
+				Cause:     err.Error(),
+			},
+		)
 		return nil
 	})
 }

@@ -121,7 +121,7 @@ func (w *writer) save(t *env.Task, all []Checkpoint) ([]Checkpoint, error) {
 	return append(all, c), w.requests.Create(t, c.Key, data)
 }
 
-// noteLogs replaces the logs by those of the next checkpoint. lastStays reports whether the last one is not thinned out.
+// noteLogs replaces the logs by those of the next checkpoint. With lastStays the last one is not thinned out.
 func (w *writer) noteLogs(image *meta.Image, lastStays bool) {
 	onlyFrom := make(map[meta.PartitionKey]int64, len(w.logs))
 	for _, s := range w.logs {

@@ -61,8 +61,8 @@ func (a *Workload) mayKeep(n *world.Node, name string) bool {
 		targets := []faults.Target{faults.Checkpoint, faults.PartitionDir, faults.LogDir}
 		return f.On == n.Index() && f.Kind.DamagesFiles() && slices.Contains(targets, f.File.Target)
 	}
-	mayLackMark := n.HadDiskFailure() && a.World.NewestImage().HasTopic(topicOf(name))
-	return a.Exempts(exemption.UnknownDirectory, mayLackMark || slices.ContainsFunc(a.Plan, removesID))
+	mayLackStorageMark := n.HadDiskFailure() && a.World.NewestImage().HasTopic(topicOf(name))
+	return a.Exempts(exemption.UnknownDirectory, mayLackStorageMark || slices.ContainsFunc(a.Plan, removesID))
 }
 
 // topicOf returns the topic in the name of a partition's directory.

@@ -196,8 +196,8 @@ func (m *txnModel) list() bool {
 		isListed = isListed && req.ProducerIDFilters[1] == m.session.ProducerID
 	}
 	if m.state == txnOngoing && rng.IntN(2) == 0 && m.HasRightMajority() {
-		doubt := m.ClockLead() + m.ClockLag()
-		belowAge, aboveAge := (m.World.Now()-m.began.to)/2-2*time.Millisecond-doubt, m.timeout+doubt
+		uncertainty := m.ClockLead() + m.ClockLag()
+		belowAge, aboveAge := (m.World.Now()-m.began.to)/2-2*time.Millisecond-uncertainty, m.timeout+uncertainty
 		req.DurationFilterMillis = world.OneOf(rng, belowAge, aboveAge).Milliseconds() // a negative one is no filter
 		isListed = isListed && req.DurationFilterMillis != aboveAge.Milliseconds()
 	}
