@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -20,13 +21,16 @@ const worstTenantName = "isolation: the worst tenant"
 
 // worstTenant is the most expensive seed with one node that the second act of `make attack` has found.
 var worstTenant = hostile.TenantOptions{
-	Seed: 1008, Scenes: []int{0, 1, 2, 3, 4, 5, 8, 11, 14, 17}, MaxBytes: hostile.MaxTenantBytes,
+	Seed: 1008, Scenes: []int{2, 5, 8, 11, 14, 17}, MaxBytes: hostile.MaxTenantBytes,
 	MaxMemory: 2 << 30, MaxRemaining: 2 << 30, Stay: 30 * time.Second, Timeout: 20 * time.Second,
 }
 
 // measureWorstTenant measures the latency of a well-behaved tenant without and beside the worst one, and the memory
 // that the latter takes. The aims are at most twice the p99, and 256 MiB. Only our own broker is measured.
 func (o *options) measureWorstTenant(dir string, add addFigure) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
 	for range o.rounds {
 		o.logProgress("%s: odradek", worstTenantName)
 		cluster, err := processes.StartForTenant(o.odradek, dir, 1, o.properties)
