@@ -38,6 +38,9 @@ func runSecondAct(seed uint64) (summary string, err error) {
 		Stay: *stay, Timeout: *timeout,
 		OnPhase: func(p hostile.Phase) { printProgress("seed %d: %s", seed, p) },
 	}
+	if *hasDefaults {
+		o.MaxRemaining = o.MaxMemory // the tenant's parts of the shared limits are that large
+	}
 	if o.MaxBytes == 0 {
 		o.MaxBytes = hostile.MaxTenantBytes >> (seed & 2) // with smaller batches its quota lets it do more
 	}

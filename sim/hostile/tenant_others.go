@@ -175,22 +175,33 @@ func (o *otherUsers) storeState(a *actor, s session) error {
 	return err
 }
 
-// takeJob acquires records as a member of a share group, and accepts them.
+// takeJob acquires records as a member of a share group, and accepts them. Like a client, it waits for its
+// assignment, and opens a new session after an error that may pass.
 func (o *otherUsers) takeJob(a *actor, s session) error {
 	s["Group"] = NeighborTopic
-	for deadline := o.cluster.Now().Add(o.timeout); a.wait(deadline); {
-		resp, err := o.call(a, s, joinShareGroup, fetchShared.with(session{"ShareSessionEpoch": int64(0)}))
+	failure := errors.New("its share group gets no records")
+	for deadline := o.cluster.Now().Add(o.timeout); a.wait(deadline); a.sleep(retryPause) {
+		resp, err := o.call(a, s, joinShareGroup)
 		if err != nil {
 			return err
 		}
-		if acquired := acquiredIn(resp); len(acquired) > 0 {
-			_, err = a.callWith(s, acknowledgement(s.with(session{"ShareSessionEpoch": int64(-1)}), acquired, accept))
-			if errors.Is(err, kerr.InvalidRecordState) {
-				continue // the lock has expired
-			}
+		if to := resp.(*kmsg.ShareGroupHeartbeatResponse).Assignment; to == nil || len(to.TopicPartitions) == 0 {
+			continue
+		}
+		resp, err = o.call(a, s, fetchShared.with(session{"ShareSessionEpoch": int64(0)}))
+		if err != nil {
 			return err
 		}
-		a.sleep(retryPause)
+		if len(acquiredIn(resp)) == 0 {
+			continue
+		}
+		node := a.nodes[routeOfKey(resp.Key())]
+		req := acknowledgement(s.with(session{"ShareSessionEpoch": int64(-1)}), acquiredIn(resp), accept)
+		a.send(node, NeighborTopic, []kmsg.Request{req})
+		_, failure = a.receive(node, 0, req, o.cluster.Now().Add(o.timeout))
+		if !mayPass(failure) && !errors.Is(failure, kerr.InvalidRecordState) { // or the lock has expired
+			break
+		}
 	}
-	return errors.New("its share group gets no records")
+	return failure
 }

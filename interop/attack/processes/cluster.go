@@ -28,8 +28,9 @@ type Cluster struct {
 	dir   string
 	addrs []string // see local.Setup
 
-	peak     int64 // resident bytes
-	peakTime time.Time
+	isForTenant bool
+	peak        int64 // resident bytes
+	peakTime    time.Time
 }
 
 // Start starts a cluster for hostile.Run in a temporary directory. The caller must call Close.
@@ -40,11 +41,15 @@ func Start(binary string, nodes int) (*Cluster, error) {
 // StartForTenant is Start for hostile.RunTenant, with some more settings. Its directory is in parent, unless that
 // is "".
 func StartForTenant(binary, parent string, nodes int, more map[string]string) (*Cluster, error) {
-	return start(binary, parent, nodes, func(dir string) map[string]string {
+	c, err := start(binary, parent, nodes, func(dir string) map[string]string {
 		settings := hostile.TenantSettings(nodes, "file://"+filepath.Join(dir, storeDir))
 		maps.Copy(settings, more)
 		return settings
 	})
+	if err == nil {
+		c.isForTenant = true
+	}
+	return c, err
 }
 
 func start(binary, parent string, nodes int, settings func(dir string) map[string]string) (*Cluster, error) {
@@ -104,6 +109,9 @@ func (c *Cluster) Err() (err error) {
 func (c *Cluster) Dial(to hostile.Endpoint) (hostile.Conn, error) {
 	if to.ToController {
 		return dial(c.addrs[c.Nodes()+to.Node], to.User)
+	}
+	if c.isForTenant {
+		return dialInBackground(c.addrs[to.Node], to.User), nil
 	}
 	return dial(c.addrs[to.Node], to.User)
 }
