@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/kafkatest/internal/network"
-	"odradek/kafkatest/internal/proxy"
 )
 
 const (
@@ -22,6 +21,9 @@ const (
 	attemptTimeout = 5 * time.Second
 	maxRetryDelay  = 200 * time.Millisecond
 )
+
+// adminClientID is exempt from the faults of requests, also if a test uses it.
+const adminClientID = "kafkatest"
 
 // admin is the cluster's own client. Its requests are never intercepted, and it uses only available nodes.
 type admin struct {
@@ -34,7 +36,7 @@ type admin struct {
 
 func (c *Cluster) connectAdmin() (err error) {
 	a := &c.admin
-	a.client, err = kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.ClientID(proxy.ExemptClientID),
+	a.client, err = kgo.NewClient(kgo.SeedBrokers(c.Addrs()...), kgo.ClientID(adminClientID),
 		kgo.Dialer(func(ctx context.Context, _, addr string) (net.Conn, error) {
 			return c.dialFrom(ctx, a.endpoint, addr)
 		}),

@@ -45,7 +45,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		return nil, fmt.Errorf("%d nodes: the number must be between 1 and %d", cfg.Nodes, MaxNodes)
 	}
 	c := &Cluster{cfg: cfg, epoch: newEpoch(), instances: map[*instance]struct{}{}}
-	c.proxy = proxy.New(c.topicName)
+	c.proxy = proxy.New(c.topicName, append([]string{adminClientID}, cfg.ExemptClients...))
 	err := c.addNodes()
 	if err == nil {
 		err = c.connectAdmin()

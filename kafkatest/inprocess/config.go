@@ -20,6 +20,8 @@ type Config struct {
 	Port       int      // of node 0 on 127.0.0.1; the others use the ports after it. 0: free ports
 	NoSockets  bool     // clients connect only with Cluster.Dial
 
+	ExemptClients []string // client ids that trigger no faults, and to which no fault of a request applies
+
 	Log     func(text string)                            // plans, and faults when they happen
 	NodeLog func(node int, level env.Level, text string) // messages of the nodes
 	OnError func(error)                                  // a fault of a plan could not be carried out

@@ -12,9 +12,6 @@ import (
 	"odradek/node/record"
 )
 
-// ExemptClientID is the client.id whose requests are never intercepted, and trigger nothing.
-const ExemptClientID = "kafkatest"
-
 // Request is a request of a client.
 type Request struct {
 	Node     int
@@ -41,6 +38,7 @@ type Partition struct {
 // Proxy is what the connections of all clients share.
 type Proxy struct {
 	topicName func(id [16]byte) string
+	exempt    []string // client ids
 
 	mu           sync.Mutex
 	pending      []*Interception
@@ -52,10 +50,11 @@ type Proxy struct {
 	lastRequests map[destination]time.Time
 }
 
-// New returns a proxy. topicName returns the name of a topic, or "" if there is none with the id.
-func New(topicName func(id [16]byte) string) *Proxy {
+// New returns a proxy. topicName returns the name of a topic, or "" if there is none with the id. The requests
+// of the exempt client ids are never intercepted, and trigger nothing.
+func New(topicName func(id [16]byte) string, exempt []string) *Proxy {
 	return &Proxy{
-		topicName: topicName, delays: map[kmsg.Key]time.Duration{},
+		topicName: topicName, exempt: exempt, delays: map[kmsg.Key]time.Duration{},
 		acknowledged: map[Partition]int64{}, lastRequests: map[destination]time.Time{},
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -48,7 +49,9 @@ type exchange struct {
 }
 
 // isExempt reports whether no fault applies to a request.
-func (r Request) isExempt() bool { return r.Body == nil || r.ClientID == ExemptClientID }
+func (p *Proxy) isExempt(r Request) bool {
+	return r.Body == nil || slices.Contains(p.exempt, r.ClientID)
+}
 
 func (r Request) api() kmsg.Key { return kmsg.Key(r.Body.Key()) }
 
@@ -101,7 +104,7 @@ func (s *session) passRequest() error {
 	parsed, _ := wire.ParseRequest(frame[sizeBytes:], wire.DefaultLimits) // the node deals with a malformed one
 	e := &exchange{done: make(chan struct{})}
 	e.request = Request{Node: s.NodeID, ClientID: parsed.ClientID, Body: parsed.Body}
-	if !e.request.isExempt() {
+	if !s.proxy.isExempt(e.request) {
 		code, err := s.applyFaults(e)
 		if err != nil {
 			return err
@@ -119,7 +122,7 @@ func (s *session) passRequest() error {
 		}
 	}
 	_, err = s.Node.Write(frame)
-	if err == nil && !hasResponse(parsed.Body) && !e.request.isExempt() {
+	if err == nil && !hasResponse(parsed.Body) && !s.proxy.isExempt(e.request) {
 		s.proxy.fire(AckEvent(kmsg.Produce), e.request) // the client takes it for written
 	}
 	if err == nil && e.drop != nil {
@@ -223,7 +226,7 @@ func (s *session) inspectResponse(e *exchange, response []byte) error {
 	if isProduce {
 		s.proxy.noteAcknowledged(produce, resp.(*kmsg.ProduceResponse))
 	}
-	if wire.ErrorCode(resp) != 0 || e.request.isExempt() {
+	if wire.ErrorCode(resp) != 0 || s.proxy.isExempt(e.request) {
 		return nil
 	}
 	if e.drop != nil && s.proxy.use(e.drop, e.request) {

@@ -70,7 +70,7 @@ func (p *Proxy) fire(event Event, r Request) {
 
 // awaitsResponse reports whether the response to a request may fire a trigger.
 func (p *Proxy) awaitsResponse(r Request) bool {
-	if r.isExempt() {
+	if p.isExempt(r) {
 		return false
 	}
 	if r.api() == kmsg.JoinGroup || r.api() == kmsg.ConsumerGroupHeartbeat {

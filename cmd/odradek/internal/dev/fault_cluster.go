@@ -54,6 +54,7 @@ func (c *FaultCluster) Run(ctx context.Context) error {
 	defer listener.Close()
 	c.nodes, err = inprocess.Start(ctx, inprocess.Config{
 		Nodes: c.Nodes, Properties: c.Overrides, Port: c.Port, Log: c.print,
+		ExemptClients: []string{"odradek-cli"}, // odradek produce writes inputs, and must not use up the faults
 		NodeLog: func(node int, level env.Level, text string) {
 			if level >= env.Warn {
 				c.print(fmt.Sprintf("node %d | %s", node, text))
