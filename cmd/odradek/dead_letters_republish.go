@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/cmd/odradek/internal/cluster"
@@ -25,10 +27,20 @@ type deadLettersRepublishCmd struct {
 	Execute     bool   `help:"Publish the records. Without this flag they are only checked and counted."`
 }
 
-// letterID identifies the cause of a letter. A broker may write it twice.
+// letterID identifies the cause of a letter. A broker may write it twice. A position alone is not enough: a topic that
+// was created again has other records there.
 type letterID struct {
 	group    string
 	original letters.Position
+	content  [sha256.Size]byte
+}
+
+func idOf(l *letters.Letter, r *kgo.Record) letterID {
+	content := kbin.AppendNullableBytes(kbin.AppendNullableBytes(nil, r.Key), r.Value)
+	for _, h := range r.Headers {
+		content = kbin.AppendNullableBytes(kbin.AppendCompactString(content, h.Key), h.Value)
+	}
+	return letterID{l.Group, l.Original, sha256.Sum256(content)}
 }
 
 // republication is one run of the command.
@@ -83,8 +95,7 @@ func (r *republication) check(ctx context.Context) error {
 	const maxShown = 10
 	seen, byTopic, removed := map[letterID]bool{}, map[string]int{}, 0
 	others, err := r.each(ctx, r.ranges, func(l *letters.Letter) error {
-		id := letterID{l.Group, l.Original}
-		_, err := r.restorer.Restore(ctx, l)
+		record, err := r.restorer.Restore(ctx, l)
 		switch {
 		case errors.Is(err, letters.ErrRemoved):
 			removed++
@@ -93,9 +104,11 @@ func (r *republication) check(ctx context.Context) error {
 			}
 		case err != nil:
 			return fmt.Errorf("nothing was published: letter %v: %w", l.Position, err)
-		case !seen[id]:
-			seen[id], r.chosen[l.Position] = true, true
-			byTopic[l.Original.Topic]++
+		default:
+			if id := idOf(l, record); !seen[id] {
+				seen[id], r.chosen[l.Position] = true, true
+				byTopic[l.Original.Topic]++
+			}
 		}
 		return nil
 	})

@@ -62,3 +62,19 @@ func TestDeadLettersAreListedAndPublishedAgainUnlessTheirRecordsAreLost(t *testi
 		t.Error(out)
 	}
 }
+
+func TestLettersForOneOffsetOfTwoTopicsWithTheSameNameAreBothPublished(t *testing.T) {
+	broker := kafkatest.Start(t)
+	at, cl := odradekCLI(broker.Addr), broker.Client()
+	broker.CreateTopics(1, "jobs", "dlq.jobs")
+	for _, value := range []string{"old", "new", "new"} {
+		err := cl.ProduceSync(t.Context(), deadLetterFor("0", nil, []byte(value))).FirstErr()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	at.mustRun(t, "", "dead-letters", "republish", "dlq.jobs", "--to", "jobs", "--execute")
+	if out := at.mustRun(t, "", "consume", "jobs", "--from-beginning", "-e"); out != "old\nnew\n" {
+		t.Error(out)
+	}
+}
