@@ -21,6 +21,14 @@ const (
 	prefixReportPeriod = time.Second
 	measuredPerStep    = 1000    // replicas
 	minTombstoneBytes  = 1 << 20 // that a shard accepts for a prefix at its limit
+
+	// settlingSums is the number of responses after which the sum of a new limit includes all shards.
+	settlingSums = 5
+
+	// A segment takes this much of a disk even if it has one small record: its files, and blocks reserved for appends.
+	// Only the first segments of a replica are free of that, so that usual logs count with their exact size.
+	minSegmentBytes = 72 << 10
+	freeSegments    = 100
 )
 
 // prefixLimits enforces the limits for the stored bytes of topic prefixes (meta.PrefixLimit):
@@ -45,9 +53,21 @@ type prefixUsage struct {
 	own     int64 // in this shard: measured, and appended since
 	others  int64 // in all other shards: reported, and the copies of what this one has appended since
 	ceiling int64 // up to which tombstones are accepted; 0: the limit is not reached
+	sums    int   // responses of the controller, up to settlingSums
 }
 
 func (u *prefixUsage) bytes() int64 { return u.own + u.others }
+
+// updateCeiling lets tombstones double the size at which the limit was reached: that is enough for one of each key.
+// Each shard has to note that size even if it gets no records. Otherwise each could double what the others have added.
+func (u *prefixUsage) updateCeiling() {
+	switch size := u.bytes(); {
+	case size < u.StoredBytes:
+		u.ceiling = 0
+	case u.ceiling == 0:
+		u.ceiling = size + max(size, minTombstoneBytes)
+	}
+}
 
 // configure takes the limits of a prefix from the image. The topics of the prefix have to be configured afterwards.
 func (p *prefixLimits) configure(prefix string) {
@@ -129,7 +149,7 @@ func (p *prefixLimits) measure(t *env.Task) error {
 
 func storedBytes(r *Replica) (size int64) {
 	if l := r.partition.Log(); l != nil && !r.state.isRemoved() {
-		size = l.Size()
+		size = max(l.Size(), int64(l.SegmentCount()-freeSegments)*minSegmentBytes)
 	}
 	if r.Leads() && r.remote.HasTiered() {
 		size += r.remote.List.Bytes
@@ -146,22 +166,25 @@ func (p *prefixLimits) handleResponse(resp kmsg.Response) {
 	for _, s := range wire.ParsePrefixSizes(sizes.Sizes) {
 		if u := p.byPrefix[s.Prefix]; u != nil {
 			u.others = s.Bytes
+			u.noteSum()
 		}
 	}
 }
 
+// noteSum updates the ceiling after a response. The first sums may be too small, so their ceiling does not last.
+func (u *prefixUsage) noteSum() {
+	if u.sums < settlingSums {
+		u.sums, u.ceiling = u.sums+1, 0
+	}
+	u.updateCeiling()
+}
+
 // check returns a refusal if a batch cannot be appended. At the limit, tombstones can be appended to a compacted topic,
-// since they make room. They may double the size: that is enough for one of each key.
+// since they make room.
 func (u *prefixUsage) check(v *record.Validated, isCompacted bool) *limit.Refusal {
+	u.updateCeiling()
 	size := u.bytes()
-	if size < u.StoredBytes {
-		u.ceiling = 0
-		return nil
-	}
-	if u.ceiling == 0 {
-		u.ceiling = size + max(size, minTombstoneBytes)
-	}
-	if isCompacted && v.OnlyTombstones && size < u.ceiling {
+	if size < u.StoredBytes || (isCompacted && v.OnlyTombstones && size < u.ceiling) {
 		return nil
 	}
 	return &limit.Refusal{Limit: wire.MaxStoredBytes, Message: fmt.Sprintf(

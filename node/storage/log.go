@@ -230,6 +230,9 @@ func (l *Log) StopError() error { return l.status.StopErr }
 // Size returns the size of all segments in bytes.
 func (l *Log) Size() int64 { return l.segments.Size() }
 
+// SegmentCount returns the number of segments.
+func (l *Log) SegmentCount() int { return l.segments.Len() }
+
 // SealedSegments returns the range in which the sealed segments begin that do not change any more, and their total
 // size in bytes.
 func (l *Log) SealedSegments() (from, to, bytes int64) { return l.segments.SealedSegments() }

@@ -7,7 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/record"
 	"odradek/node/wire"
+	"odradek/sim/workload/kafka"
 )
 
 // prefixLimit returns the request that sets a limit, or removes it with 0.
@@ -86,4 +88,49 @@ func TestAFullPrefixRefusesOnlyNewRecords(t *testing.T) {
 	}}, nil)
 	c.runFor(3 * time.Second)
 	c.expect(alice, 0, next("a", 10), nil)
+}
+
+func TestTombstonesDoubleAFullPrefixOnlyOnceInAllShards(t *testing.T) {
+	const maxBytes, keyBytes = 1 << 20, 250_000
+	c := newACLCluster(t, 3, 0)
+	for node, name := range []string{"a0", "a1", "a2"} {
+		req := topicCreation(name).(*kmsg.CreateTopicsRequest)
+		req.Topics[0].ReplicaAssignment[0].Replicas[0] = int32(node + 1)
+		req.Topics[0].Configs = []kmsg.CreateTopicsRequestTopicConfig{
+			{Name: "cleanup.policy", Value: new("compact")},
+		}
+		c.change(req)
+	}
+	c.change(prefixLimit("a", wire.MaxStoredBytes, maxBytes))
+	c.runFor(10 * time.Second)
+	stored := 0
+	for node, name := range []string{"a0", "a1", "a2"} {
+		req := produceOf(name, -1, 0, nil)
+		req.Topics[0].Partitions[0].Records = kafka.BuildBatch(record.NewBuilder(nil),
+			[]record.Record{{Key: make([]byte, keyBytes)}})
+		for wire.ErrorCode(c.send(superUser, node, req)()) == 0 {
+			stored += keyBytes
+			c.runFor(2 * time.Second)
+		}
+	}
+	if stored < 2*maxBytes || stored > 3*maxBytes {
+		t.Errorf("tombstones of %d bytes are stored at a limit of %d", stored, maxBytes)
+	}
+}
+
+func TestTinySegmentsFillAPrefix(t *testing.T) {
+	c := newTenantCluster(t)
+	c.change(configRequest(kmsg.ConfigResourceTypeTopic, "a", "retention.ms", "-1"))
+	c.change(configRequest(kmsg.ConfigResourceTypeTopic, "a", "segment.ms", "1"))
+	c.change(prefixLimit("a", wire.MaxStoredBytes, 1<<20))
+	stored := c.fill(alice, func(topic string, i int) kmsg.Request {
+		c.runFor(100 * time.Millisecond)
+		req := produceOf(topic, -1, 0, nil)
+		req.Topics[0].Partitions[0].Records = kafka.BuildBatch(record.NewBuilder(nil),
+			[]record.Record{{Timestamp: 1_700_000_000_000 + 10*int64(i)}})
+		return req
+	})
+	if stored < 100 {
+		t.Errorf("only %d segments are stored", stored)
+	}
 }
