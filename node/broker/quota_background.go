@@ -12,17 +12,17 @@ import (
 	"odradek/node/env"
 )
 
-// requestQuota returns the request_percentage of a cause.
-func (qs *quotas) requestQuota(c *env.Cause) quota.Quota {
+// quotaOf returns a quota of a cause.
+func (qs *quotas) quotaOf(kind quota.Kind, c *env.Cause) quota.Quota {
 	if c.IsBroker {
 		return quota.Quota{}
 	}
-	return qs.image.Quotas().Find(quota.Request, quota.Client{Principal: c.Principal, ID: c.ClientID})
+	return qs.image.Quotas().Find(kind, quota.Client{Principal: c.Principal, ID: c.ClientID})
 }
 
 // Charge counts processing time, unless the duration of the current step is counted for the same account.
 func (qs *quotas) Charge(c *env.Cause, d time.Duration) {
-	q := qs.requestQuota(c)
+	q := qs.quotaOf(quota.Request, c)
 	isMeasured := func(t *throttle) bool { return t.quotas[quota.Request] == q }
 	if q.Rate == 0 || slices.ContainsFunc(qs.served, isMeasured) {
 		return
@@ -37,8 +37,19 @@ func (qs *quotas) Charge(c *env.Cause, d time.Duration) {
 // Excess returns the throttle time beyond one window. Requests alone never cause that much, so they do not starve the
 // client's other work.
 func (qs *quotas) Excess(c *env.Cause) (excess time.Duration, hasQuota bool) {
-	q := qs.requestQuota(c)
+	q := qs.quotaOf(quota.Request, c)
 	return max(0, qs.usage.Throttle(qs.machine.Now.Mono, q)-qs.usage.Window), q.Rate != 0
+}
+
+// ChargeProduced counts bytes as if the client had sent them in a Produce request.
+func (qs *quotas) ChargeProduced(c *env.Cause, bytes int) {
+	qs.charge(qs.quotaOf(quota.Produce, c), float64(bytes))
+}
+
+// ProducedExcess returns the throttle time beyond one window. A throttled producer keeps its throttle time above 0,
+// and would starve the records that wait for that.
+func (qs *quotas) ProducedExcess(c *env.Cause) time.Duration {
+	return max(0, qs.usage.Throttle(qs.machine.Now.Mono, qs.quotaOf(quota.Produce, c))-qs.usage.Window)
 }
 
 // sharedWork is sharedUsage for Charge.

@@ -55,6 +55,10 @@ func (l *leader) writeDeadLetters() {
 		l.deadLettersDone(l.state.Rejected(maxLetters), nil)
 		return
 	}
+	if wait := l.scope.ProducedExcess(); wait > 0 {
+		l.scope.After(min(wait, time.Second), l.continueDeadLetters) // the quota may change
+		return
+	}
 	t := l.all.Image.Topic(l.settings.deadLetterTopic)
 	format, err := l.checkDeadLetterTopic(t)
 	switch {
@@ -195,6 +199,7 @@ func (l *leader) produceDeadLetters(t *meta.Topic) {
 	l.all.cluster.Produce(to, data, func(err error) {
 		if err == nil {
 			l.all.stats.deadLetters += int64(b.count)
+			l.scope.ChargeProduced(len(b.data))
 		}
 		if err == nil && b.omitted != "" {
 			l.all.Out.LogLimited(env.Warn, "%v: the dead letter of offset %d is too large for topic %q, and is "+

@@ -13,6 +13,25 @@ type Quotas interface {
 	Charge(*env.Cause, time.Duration)
 	// Excess returns how long further work for a client should wait because of Charge, and whether it has a quota.
 	Excess(*env.Cause) (excess time.Duration, hasQuota bool)
+	// ChargeProduced counts records that the node has written for a client against its producer_byte_rate.
+	ChargeProduced(c *env.Cause, bytes int)
+	// ProducedExcess returns how long further such records should wait.
+	ProducedExcess(*env.Cause) time.Duration
+}
+
+// ChargeProduced counts records that were written for the client that pays for the scope.
+func (s *Scope) ChargeProduced(bytes int) {
+	if s.cause != nil && s.m.Quotas != nil {
+		s.m.Quotas.ChargeProduced(s.cause, bytes)
+	}
+}
+
+// ProducedExcess returns how long further records for the client that pays for the scope should wait.
+func (s *Scope) ProducedExcess() time.Duration {
+	if s.cause == nil || s.m.Quotas == nil {
+		return 0
+	}
+	return s.m.Quotas.ProducedExcess(s.cause)
 }
 
 // Charge counts processing time for the cause of the current work.

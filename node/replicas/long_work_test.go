@@ -41,7 +41,9 @@ func TestABusyCleanerRestsForHalfOfTheTime(t *testing.T) {
 // oneAboveQuota is a machine.Quotas with one client that is far above its quota.
 type oneAboveQuota string
 
-func (oneAboveQuota) Charge(*env.Cause, time.Duration) {}
+func (oneAboveQuota) Charge(*env.Cause, time.Duration)        {}
+func (oneAboveQuota) ChargeProduced(*env.Cause, int)          {}
+func (oneAboveQuota) ProducedExcess(*env.Cause) time.Duration { return 0 }
 
 func (d oneAboveQuota) Excess(c *env.Cause) (time.Duration, bool) {
 	if c.Principal == string(d) {

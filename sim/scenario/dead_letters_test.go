@@ -179,3 +179,20 @@ func TestALetterIsNotBuiltAgainForEachAttempt(t *testing.T) {
 		t.Errorf("dead letters: %s", got)
 	}
 }
+
+func TestDeadLettersCountAgainstTheProducerQuotaOfTheConsumer(t *testing.T) {
+	q := newQueueOfThreeShards(t, toDeadLetters, withCopies)
+	q.createDeadLetterTopic()
+	for range 2 {
+		q.enqueueRecords(record.None, record.Record{Value: bytes.Repeat([]byte("z"), 4000)})
+	}
+	q.setDefaultQuota("producer_byte_rate", 100)
+	w := q.newWorker()
+	w.expectFetch("0-1x1")
+	w.acknowledge(share.Reject, 0, 0)
+	q.expectDeadLetters(1)
+	w.acknowledge(share.Reject, 1, 1)
+	q.expectDeadLetters(1)
+	q.runFor(30 * time.Second)
+	q.expectDeadLetters(2)
+}
