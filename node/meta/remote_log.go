@@ -48,11 +48,20 @@ type RemoteObject struct {
 
 	Base, End             int64 // it has the offsets [Base, End)
 	Bytes, Segments       int64 // sums; Bytes counts only record batches
-	MaxTimestamp          int64 // no record has a later one; in ms
+	MaxTimestamp          int64 // no record has a later one; in ms. Negative: none; see Time
 	FirstEpoch, LastEpoch int32 // leader epochs
 
 	IndexBytes int32  // size of the page, or of the index of the segment
 	Checksum   uint32 // CRC-32C of these bytes
+}
+
+// Time returns the time in ms from which retention counts the age of a segment. If its records have no timestamp, that
+// is the time of its upload, which MaxTimestamp has with a negative sign.
+func (o *RemoteObject) Time() int64 {
+	if o.MaxTimestamp < -1 {
+		return -o.MaxTimestamp
+	}
+	return o.MaxTimestamp
 }
 
 // RemoteDamage is a range of records that a RemoteLog has, and that cannot be read from the store.

@@ -121,7 +121,9 @@ func (p *Plan) describeRestored(b *strings.Builder) {
 	fmt.Fprintln(table, "  TOPIC\tPARTITION\tSTART\tEND\tLATEST-RECORD")
 	for _, x := range p.Partitions {
 		latest := "none"
-		if x.Remote.HasRecords() {
+		if x.Remote.HasRecords() && x.Remote.List.MaxTimestamp < 0 {
+			latest = "unknown"
+		} else if x.Remote.HasRecords() {
 			latest = formatTime(x.Remote.List.MaxTimestamp)
 		}
 		if x.Outcome == Restored && (x.Remote.HasRecords() || !meta.HasCoordinators(x.Topic)) {

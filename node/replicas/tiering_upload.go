@@ -60,7 +60,8 @@ func (j *tieringJob) uploadEnd() int64 {
 	}
 	for s := range r.log.Reader().SegmentsFrom(end) {
 		laterBytes -= s.Size
-		isOld := c.CopyLagMs == 0 || (c.CopyLagMs > 0 && r.s.Now.Wall-s.Timestamp >= c.CopyLagMs)
+		age := r.s.Now.Wall - s.Timestamp // negative: a timestamp in the future must not keep the segment on the disk
+		isOld := c.CopyLagMs == 0 || (c.CopyLagMs > 0 && (age >= c.CopyLagMs || age < 0))
 		isBehind := c.CopyLagBytes >= 0 && laterBytes >= c.CopyLagBytes
 		isComplete := !s.IsActive && s.End <= stable
 		if (!isOld && !isBehind) || (!isComplete && !isOverdue) {

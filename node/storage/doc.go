@@ -15,6 +15,7 @@
 //	  damaged-ranges                   records to fetch from other replicas       segment.DamageFile
 //	  cleaner-checkpoint               how far the log is compacted               compact.FileName
 //	  segment-summaries                sizes and timestamps of older segments     segment.SummaryFile
+//	  append-times                     the age of records without a timestamp     appendTimes
 //	  adopted-segments[.copy]          those of Kafka, which may have holes       segment.AdoptedFile
 //	  storage-lost                     empty; synced records are missing          loss.FlagFile
 //	<log dir>/odradek-journal-<shard>  recent small batches of all partitions     journal.Journal

@@ -144,6 +144,7 @@ func newLog(o Options) *Log {
 	l.retention = Retention{
 		opts: opts, segments: segments, status: status, offsets: offsets,
 		jobs: &l.jobs, flusher: &l.flusher, creator: &l.creator, state: &l.state, checkpoints: &l.checkpoints,
+		times: appendTimes{opts: opts, segments: segments, offsets: offsets, state: &l.state},
 	}
 	return l
 }

@@ -28,7 +28,7 @@ func (l *Log) Idle() (manifest.IdleLog, bool) {
 	}
 	if l.segments.Len() > 0 {
 		s := l.segments.First()
-		r.FirstBase, r.FirstSize, r.FirstMaxTimestamp = s.Base, s.Size, s.LatestTimestamp()
+		r.FirstBase, r.FirstSize, r.FirstMaxTimestamp = s.Base, s.Size, l.retention.firstTime()
 	}
 	o, points := &l.offsets, l.checkpoints.points
 	isBusy := l.status.Writers > 0 || l.retention.isRunning || l.jobs.isBusy()

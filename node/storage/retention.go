@@ -1,6 +1,8 @@
 package storage
 
 import (
+	"math"
+
 	"odradek/node/assert"
 	"odradek/node/env"
 	"odradek/node/storage/checkpoint"
@@ -19,6 +21,7 @@ type Retention struct {
 	creator     *creator
 	state       *derivedState
 	checkpoints *checkpointer
+	times       appendTimes
 
 	isRunning bool // a task of Retain is running
 }
@@ -76,10 +79,9 @@ func (r *Retention) rollIfDeleted(out *env.Outbox) {
 	}
 }
 
-// Retain deletes the oldest segments if they are too old (retention.ms, by their largest
-// timestamp) or the log is too large (retention.bytes). It never deletes records at or above the
-// high watermark, nor, by age, segments without a timestamp. It also repeats the checkpoint after a roll, if
-// that has failed and keeps a segment from being deleted.
+// Retain deletes the oldest segments if they are too old (retention.ms, by their largest timestamp or by appendTimes)
+// or the log is too large (retention.bytes). It never deletes records at or above the high watermark. It also repeats
+// the checkpoint after a roll, if that has failed and keeps a segment from being deleted.
 func (r *Retention) Retain(now env.Time, highWatermark int64, out *env.Outbox) {
 	if r.segments.RemovalAwaitsCheckpoint() && !r.jobs.isBusy() {
 		r.opts.Tasks.Start(now, out, r.checkpoints.run, nil)
@@ -103,18 +105,58 @@ func (r *Retention) Retain(now env.Time, highWatermark int64, out *env.Outbox) {
 	})
 }
 
-// IsDue reports whether retention may have something to delete.
+// IsDue reports whether retention may have something to delete, or a time to note.
 func (r *Retention) IsDue(now env.Time) bool {
 	if r.segments.Len() == 0 {
 		return false
 	}
 	s := r.segments.First()
-	return s.LatestTimestamp() == segment.TimestampUnknown || r.isExpired(s, now) || r.isExcess(s, r.excessBytes())
+	return s.LatestTimestamp() == segment.TimestampUnknown || r.isExpired(s, now) || r.isExcess(s, r.excessBytes()) ||
+		r.times.isMissing(now.Wall)
+}
+
+// firstTime returns the time by which an idle log decides whether retention is due: that of its first segment, or
+// segment.TimestampUnknown if retention has a time to note.
+func (r *Retention) firstTime() int64 {
+	if r.times.isMissing(math.MaxInt64) {
+		return segment.TimestampUnknown
+	}
+	return r.times.timeOf(r.segments.First())
+}
+
+// noteTimes gives an age to records whose timestamps do not tell it.
+func (r *Retention) noteTimes(t *env.Task) error {
+	isDue := func() bool { return r.jobs.checkAppendable() == nil && r.times.isMissing(t.Now().Wall) }
+	if !isDue() {
+		return nil
+	}
+	r.status.Writers++
+	defer func() { r.status.Writers-- }()
+	generation := r.status.Generation
+	err := r.times.load(t)
+	if err == nil && isDue() {
+		r.rollIfOld(t)
+		err = r.times.add(t)
+	}
+	return r.jobs.handleTaskError(t, generation, err)
+}
+
+// rollIfOld ends the active segment after segment.ms if its timestamps cannot. Otherwise a few records a day would keep
+// all earlier ones.
+func (r *Retention) rollIfOld(t *env.Task) {
+	s, now := r.segments.Active(), t.Now()
+	first, found := r.times.find(s.Base + 1)
+	if found && r.times.isNeededFor(s, now.Wall) && now.Earliest()-first.Time > r.opts.Config.SegmentMs {
+		r.creator.roll(t.Out())
+	}
 }
 
 // apply deletes the records before the result of findEnd.
 func (r *Retention) apply(t *env.Task, highWatermark int64) error {
 	generation := r.status.Generation
+	if err := r.noteTimes(t); err != nil {
+		return err
+	}
 	to, err := r.findEnd(t, highWatermark)
 	if err == nil {
 		err = t.Await(r.jobs.notTruncating)
@@ -173,7 +215,7 @@ func (r *Retention) excessBytes() int64 { return r.segments.Size() - r.opts.Conf
 // isExpired reports whether a segment is older than retention.ms.
 func (r *Retention) isExpired(s *segment.Segment, now env.Time) bool {
 	retention := r.opts.Config.RetentionMs
-	latest := s.LatestTimestamp()
+	latest := r.times.timeOf(s)
 	return retention >= 0 && latest >= 0 && now.Earliest()-latest > retention
 }
 

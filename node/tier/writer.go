@@ -86,13 +86,13 @@ func (w *Writer) Replace(d meta.RemoteDamage, from int64, sourceOf func(from, to
 
 // Retention says which of the oldest segments may be deleted.
 type Retention struct {
-	Before      int64 // those whose records all have a timestamp, and one before this, in ms
+	Before      int64 // those whose RemoteObject.Time is before this, in ms
 	ExcessBytes int64 // those that have at most this size together
 }
 
 // Covers reports whether all of an object may be deleted, if it is the oldest one.
 func (r Retention) Covers(o *meta.RemoteObject) bool {
-	return o.Bytes <= r.ExcessBytes || (o.MaxTimestamp >= 0 && o.MaxTimestamp < r.Before)
+	return o.Bytes <= r.ExcessBytes || (o.Time() >= 0 && o.Time() < r.Before)
 }
 
 // Trim removes the oldest segments, as long as they are before the start or retention covers them.

@@ -43,6 +43,9 @@ func (w *Writer) Upload(source Source, from int64) (end int64, err error) {
 		c.uploads++
 		s := &segmentBuilder{object: w.newObject(next)}
 		err = s.build(t, source)
+		if s.object.MaxTimestamp < 0 {
+			s.object.MaxTimestamp = min(-t.Now().Wall, record.NoTimestamp) // see RemoteObject.Time
+		}
 		next, segments = s.object.End, append(segments, s)
 		puts.start(t, func(t *env.Task) error {
 			defer func() { c.uploads-- }()

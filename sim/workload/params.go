@@ -68,3 +68,6 @@ const TopicPrefix = "topic-"
 func (c Conditions) KeepsStorage() bool {
 	return !c.LosesStorage && !c.LosesQuorum && !c.HasLatentDamage
 }
+
+// HasShortRetention reports whether retention.ms is so short that the final checks can wait for it.
+func (k Params) HasShortRetention() bool { return k.Retention > 0 && k.Retention < 2*time.Second }

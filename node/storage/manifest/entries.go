@@ -107,7 +107,7 @@ type IdleLog struct {
 	FirstBase         int64 // base offset of the oldest segment
 	Size              int64 // of all segments, in bytes
 	FirstSize         int64 // of the oldest segment, in bytes
-	FirstMaxTimestamp int64 // largest timestamp of that segment, in ms; -2: unknown
+	FirstMaxTimestamp int64 // from which retention counts the age of that segment, in ms; -2: unknown
 	Epochs            *epochs.Cache
 	Backlog           compact.Backlog // of a compacted log; the owner sets it
 }

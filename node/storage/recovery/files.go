@@ -72,7 +72,7 @@ func RecreateDir(t *env.Task, dir string, topic env.UUID, reason loss.Reason) er
 // that of version 2 is NAME.v2. So a list of the directory shows the versions.
 var versionedByName = []string{
 	checkpoint.PointFile, compact.FileName, segment.DamageFile, segment.SummaryFile, loss.FlagFile, segment.AdoptedFile,
-	segment.AdoptedCopyFile,
+	segment.AdoptedCopyFile, segment.AppendTimesFile,
 }
 
 // IsOwnFile reports whether a file of a partition is one that Kafka does not have.

@@ -10,6 +10,9 @@ import (
 // TimestampUnknown is returned for a timestamp that is only in the files of a segment.
 const TimestampUnknown = -2
 
+// AppendTimesFile is the name of the file in which retention notes the age of records without a usable timestamp.
+const AppendTimesFile = "append-times"
+
 // TimestampOf returns the largest timestamp of a batch with the offset delta of its last record, as
 // Kafka's followers do.
 func TimestampOf(b record.Batch) record.TimestampOffset {

@@ -16,7 +16,7 @@ func (lw *Workload) checkRetention() error {
 	if retention == 0 || lw.env.World.NewestImage() == nil {
 		return nil
 	}
-	if len(lw.env.Nodes) == 1 && retention < 2*time.Second { // a cluster has waited for stable leaders
+	if len(lw.env.Nodes) == 1 && lw.env.Params.HasShortRetention() { // a cluster has waited for stable leaders
 		lw.env.World.RunFor(retention)
 	}
 	oldest := lw.env.WallClock() - retention.Milliseconds()
@@ -45,11 +45,12 @@ func (lw *Workload) overdueSegment(t kafka.Partition, oldest int64) string {
 	for _, id := range p.ISR {
 		var first kafka.SegmentSummary
 		var rest int64
+		hasRecords := false
 		lw.env.EachReplicaFile(t, p, id, func(file string, data []byte) {
 			switch {
 			case !strings.HasSuffix(file, ".log"):
 			case first.File == "":
-				first = kafka.SummarizeSegment(file, data)
+				first, hasRecords = kafka.SummarizeSegment(file, data), len(data) > 0
 			default:
 				rest += int64(len(data))
 			}
@@ -58,6 +59,8 @@ func (lw *Workload) overdueSegment(t kafka.Partition, oldest int64) string {
 		case first.MaxTimestamp > 0 && first.MaxTimestamp < oldest:
 			return fmt.Sprintf("node %d keeps %s/%s, which was %d ms beyond retention.ms",
 				id, name, first.File, oldest-first.MaxTimestamp)
+		case hasRecords && first.MaxTimestamp < 0 && oldest > 0 && lw.env.Params.HasShortRetention():
+			return fmt.Sprintf("node %d keeps %s/%s, which has no timestamp, beyond retention.ms", id, name, first.File)
 		case limit > 0 && rest >= limit:
 			return fmt.Sprintf("node %d keeps %s/%s, although %d bytes follow it and retention.bytes is %d",
 				id, name, first.File, rest, limit)

@@ -2,7 +2,6 @@ package tiered
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -146,7 +145,8 @@ func (x *Workload) findBacklog(t kafka.Partition, at int64) string {
 	}
 	remote, k := x.World.NewestImage().TopicByID(t.TopicID).RemoteLog(t.Index), x.Params
 	isTimed := x.ExpiresOnTime() && !k.IsLong()
-	expires := isTimed && k.Retention > 0 && remote.Oldest.MaxTimestamp > 0
+	expires := isTimed && k.Retention > 0 && remote.List.Segments > 0 &&
+		(remote.Oldest.MaxTimestamp >= 0 || k.HasShortRetention())
 	switch limit := k.Expiry.LogBytes; {
 	case remote.End() < x.KnownEnds[t]:
 		return fmt.Sprintf("the records from %d to %d are not uploaded", remote.End(), x.KnownEnds[t])
@@ -159,19 +159,18 @@ func (x *Workload) findBacklog(t kafka.Partition, at int64) string {
 		if id < 0 {
 			continue
 		}
-		var segments []kafka.SegmentSummary
+		var segments []string
 		x.EachReplicaFile(t, p, id, func(file string, data []byte) {
 			if strings.HasSuffix(file, ".log") && len(data) > 0 {
-				segments = append(segments, kafka.SummarizeSegment(file, data))
+				segments = append(segments, file)
 			}
 		})
-		isKept := func(s kafka.SegmentSummary) bool { return s.MaxTimestamp <= 0 || s.MaxTimestamp > at }
-		isDue := isTimed && k.Tiered.LocalRetention > 0 && !slices.ContainsFunc(segments, isKept)
+		isDue := isTimed && k.Tiered.LocalRetention > 0 // whatever the timestamps are
 		if !isDue && id == p.Leader {
 			break // followers delete only what their leader has deleted, although their segments may begin elsewhere
 		}
 		if isDue && len(segments) > 0 {
-			return fmt.Sprintf("node %d keeps %s beyond local.retention.ms", id, segments[0].File)
+			return fmt.Sprintf("node %d keeps %s beyond local.retention.ms", id, segments[0])
 		}
 	}
 	return ""
