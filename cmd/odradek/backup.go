@@ -14,6 +14,7 @@ import (
 
 // backupCmd holds the commands for the backup in an object store (docs/backup.md).
 type backupCmd struct {
+	Flush  backupFlushCmd  `cmd:"" help:"Upload now, and wait until the backup has all that is committed."`
 	List   backupListCmd   `cmd:"" help:"List the times to which a cluster or a topic can be restored. Needs no cluster."`
 	Verify backupVerifyCmd `cmd:"" help:"Show what a restore would return, and what is missing. Needs no cluster."`
 }

@@ -66,8 +66,13 @@ func (c *clusterDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error
 	}
 	last, stop := context.WithTimeout(context.Background(), admin.BrokerTimeout)
 	defer stop()
-	storage := admin.FetchStorage(last, cl, details.Live, admin.NoPartition)
-	printProblems(os.Stdout, clusterState{brokers.Brokers, storage, quorum, topics, details})
+	state := clusterState{brokers: brokers.Brokers, quorum: quorum, topics: topics, details: details}
+	var both sync.WaitGroup
+	both.Go(func() { state.storage = admin.FetchStorage(last, cl, details.Live, admin.NoPartition) })
+	both.Go(func() { state.backups = admin.FetchBackups(last, cl, details.Live, false) })
+	both.Wait()
+	printBackup(os.Stdout, state.backups, topics)
+	printProblems(os.Stdout, state)
 	return nil
 }
 

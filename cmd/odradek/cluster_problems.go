@@ -19,6 +19,7 @@ type clusterState struct {
 	quorum  *kmsg.DescribeQuorumResponse // nil: no active controller has responded
 	topics  []admin.TopicInfo
 	details *admin.TopicDetails
+	backups []admin.Backup
 }
 
 // problem is something that is wrong with a cluster.
@@ -26,7 +27,7 @@ type problem struct{ text, remedy string }
 
 // printProblems prints each problem with its remedy; nothing if there is none.
 func printProblems(w io.Writer, s clusterState) {
-	all := slices.Concat(s.quorumProblems(), s.brokerProblems(), s.topicProblems())
+	all := slices.Concat(s.quorumProblems(), s.brokerProblems(), storeProblems(s.backups), s.topicProblems())
 	if len(all) > 0 {
 		fmt.Fprintln(w, "\nProblems:")
 	}

@@ -126,11 +126,13 @@ const (
 // defaultPorts is a shell script that adds the ports that odradek would use by default. The verbs are the client
 // port and the controller port.
 const defaultPorts = `case " $* " in
-*" -b "* | *" --bootstrap-server "* | *" --config "*) ;;
+*" -b "* | *" --bootstrap-server "*) ;;
+" topic "* | " backup flush "*) set -- "$@" -b 127.0.0.1:%[1]d ;;
+*" --config "*) ;;
 " dev "* | " chaos "*) set -- "$@" --port %[1]d ;;
 " serve "*) set -- "$@" --override listeners=PLAINTEXT://127.0.0.1:%[1]d,CONTROLLER://127.0.0.1:%[2]d \
 	--override controller.quorum.voters=1@127.0.0.1:%[2]d ;;
-" topic "* | " produce "* | " consume "* | " group "* | " cluster "* | " transaction "* | " acl "* | " dead-letters "*)
+" produce "* | " consume "* | " group "* | " cluster "* | " transaction "* | " acl "* | " dead-letters "*)
 	set -- "$@" -b 127.0.0.1:%[1]d ;;
 esac`
 

@@ -48,7 +48,7 @@ type commands struct {
 	DeadLetters deadLettersCmd `cmd:"" group:"records" help:"List the dead letters of share groups, and publish them again."`
 
 	Cluster     clusterCmd     `cmd:"" group:"operate" help:"Show cluster health; balance, drain and remove brokers; manage voters."`
-	Backup      backupCmd      `cmd:"" group:"operate" help:"List and verify the backups in an object store."`
+	Backup      backupCmd      `cmd:"" group:"operate" help:"Flush, list and verify the backups in an object store."`
 	Group       groupCmd       `cmd:"" group:"operate" help:"List and describe groups, reset their offsets, delete them."`
 	Transaction transactionCmd `cmd:"" group:"operate" help:"List and describe transactions, and abort those that hang."`
 	ACL         aclCmd         `cmd:"" group:"operate" name:"acl" help:"Explain why a client may or may not do something."`

@@ -111,11 +111,11 @@ groups:
         annotations:
           summary: Records are missing or damaged in the object store, and no broker has replaced them.
       - alert: OdradekBackupStale
-        expr: odradek_remote_checkpoint_age_seconds{job=~"odradek.*"} > 900
+        expr: odradek_remote_backup_lag_seconds{job=~"odradek.*"} > 900
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The metadata in the object store are older than 15 minutes.
+          summary: The object store lacks records, offsets or metadata that are older than 15 minutes.
       - alert: OdradekShardsBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job=~"odradek.*"} < 0.1
         for: 15m

@@ -20,6 +20,10 @@ func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
 		s.describeTraffic(k)
 		return
 	}
+	if isBackup, flushes := wire.ParseBackupRequest(req); isBackup {
+		s.describeBackup(k, flushes)
+		return
+	}
 	var all []replicas.PartitionSize
 	left := s.node.shards
 	for i := range s.node.shards {

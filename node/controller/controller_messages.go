@@ -5,6 +5,7 @@ import (
 
 	"odradek/node/logdir"
 	"odradek/node/message"
+	"odradek/node/wire"
 )
 
 // These methods implement message.Controller: each passes a message of a shard to its part.
@@ -20,6 +21,14 @@ func (c *Controller) SetReplayed(shard int, version int64) { c.shards.setReplaye
 
 // AfterDeletions calls done when all shards, even stalled ones, have replayed the current metadata.
 func (c *Controller) AfterDeletions(done func()) { c.shards.afterDeletions(done) }
+
+// DescribeStore returns the state of the object store.
+func (c *Controller) DescribeStore(q message.StoreRequest) wire.StoreStatus {
+	if q.Flushes {
+		c.store.StartRound()
+	}
+	return c.store.Status()
+}
 
 // FailDir takes a log directory offline.
 func (c *Controller) FailDir(d message.DirFailed) { c.dirs.Set.Fail(d.Path, d.Reason) }

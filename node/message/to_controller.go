@@ -24,6 +24,7 @@ type Controller interface {
 	// AfterDeletions calls done when all shards, even stalled ones, have carried out the metadata that the
 	// controller has replayed until now.
 	AfterDeletions(done func())
+	DescribeStore(StoreRequest) wire.StoreStatus
 }
 
 // ForwardRequest is a request for the active controller. The response is nil if there is no active
@@ -90,4 +91,12 @@ type ReplayedRequest struct{}
 // Serve waits for the shards. The response is nil.
 func (q ReplayedRequest) Serve(c Controller, _ int, reply func(error)) {
 	c.AfterDeletions(func() { reply(nil) })
+}
+
+// StoreRequest requests the state of the object store. With Flushes the node begins its next round of uploads now.
+type StoreRequest struct{ Flushes bool }
+
+// Serve replies at once.
+func (q StoreRequest) Serve(c Controller, _ int, reply func(wire.StoreStatus)) {
+	reply(c.DescribeStore(q))
 }

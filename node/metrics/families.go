@@ -185,8 +185,8 @@ var (
 		"Ranges of records that are missing or damaged in the store, at most 100.")
 	RemoteStoreUsable = define(Gauge, "odradek_remote_store_usable",
 		"1 if the store answers and belongs to this cluster.")
-	RemoteCheckpointAge = define(Gauge, "odradek_remote_checkpoint_age_seconds",
-		"Age of the metadata in the store; 0 if they are current.")
+	RemoteBackupLag = define(MaxGauge, "odradek_remote_backup_lag_seconds",
+		"Age of the oldest committed record, offset or metadata that the store lacks; 0: none.")
 )
 
 // Compaction.

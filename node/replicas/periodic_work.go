@@ -30,6 +30,10 @@ func (s *Set) startPeriodicWork() {
 	}
 	s.Every(s.shard.staticConfig.Duration(config.ProducerIDExpirationCheckIntervalMs), s.expireProducers)
 	s.Every(cmp.Or(s.Out.Knobs.LateTransactionTime, lateTransactionPeriod), s.reportLateTransactions)
+	if s.HasStore() {
+		period := max(s.shard.staticConfig.Duration(config.RemoteLogManagerTaskIntervalMs), minSamplePeriod)
+		s.Every(period, func() { s.tiering.sampleLag(s.All()) })
+	}
 	s.Every(flushPeriod, s.flushIdle)
 	s.Every(cmp.Or(s.Out.Knobs.ManifestPeriod, manifestPeriod), s.updateManifests)
 	s.Every(tickPeriod, s.tickPartitions)

@@ -61,6 +61,7 @@ type Replica struct {
 	cleaning       cleanerStatus
 	moving         moveStatus
 	tiering        *tieringStatus // nil: it has never led with a remote log
+	backupLag      *tier.Lag      // nil: the topic is not backed up
 	stall          diskStall
 	transactionAge transactionAge
 	producers      producerCharges

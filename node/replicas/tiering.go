@@ -29,6 +29,9 @@ type tiering struct {
 	running       int
 	isStarting    bool // startJobs is running
 
+	savedVersion int64         // of the metadata that the store is known to have; -1: none
+	lastSample   time.Duration // see sampleLag
+
 	traffic                     tier.Traffic // of all topics
 	copyThrottle, fetchThrottle throttle
 	jobWarnings, readWarnings   warnings
@@ -45,12 +48,13 @@ type tieringStatus struct {
 	repaired []meta.RemoteDamage // the last damage of which all was uploaded again that the log has
 
 	waitingSince time.Duration // since when there are records to upload; 0: there are none
+	flushEnd     int64         // the records before this offset are uploaded without waiting
 	hasFailed    bool          // the last job
 }
 
 func newTiering(s *shard, l *loader) *tiering {
 	return &tiering{
-		shard: s, loader: l,
+		shard: s, loader: l, savedVersion: -1,
 		client:        tier.Client{Machine: s.Machine, Rand: s.rand},
 		copyThrottle:  throttle{shard: s, key: config.RemoteLogManagerCopyMaxBytesPerSecond},
 		fetchThrottle: throttle{shard: s, key: config.RemoteLogManagerFetchMaxBytesPerSecond},
@@ -65,10 +69,16 @@ func (x *tiering) configure() {
 	x.client.CacheBytes = x.shard.staticConfig.Int(config.OdradekRemoteCacheBytes) / shards
 }
 
+// HasStore reports whether the node has an object store.
+func (s *Set) HasStore() bool { return s.shard.staticConfig.HasStore() }
+
 // StoreChecked starts a round of uploads and deletions.
 func (s *Set) StoreChecked(m message.StoreChecked) {
 	x := s.tiering
 	x.isWritable = m.IsWritable
+	if m.IsWritable {
+		x.savedVersion = m.SavedVersion
+	}
 	damage := map[meta.PartitionKey][]meta.RemoteDamage{}
 	for _, d := range m.Damage {
 		damage[d.Partition] = append(damage[d.Partition], d)

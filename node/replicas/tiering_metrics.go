@@ -32,9 +32,10 @@ func (z *remoteSizes) add(r *Replica) {
 
 // addTieringMetrics adds the metrics of all topics together, and of the first ones by name.
 func (s *Set) addTieringMetrics(out *machine.Scrape) {
-	if !s.shard.staticConfig.HasStore() {
+	if !s.HasStore() {
 		return
 	}
+	out.AddFloat(metrics.RemoteBackupLag, s.tiering.sampleLag(s.All()).Seconds())
 	var all remoteSizes
 	sizes, topics, failing := map[string]*remoteSizes{}, map[string]*topic{}, int64(0)
 	for _, r := range s.All() {

@@ -40,20 +40,27 @@ func (j *tieringJob) isUploadDue() bool {
 	return j.uploadEnd() > r.uploadStart()
 }
 
+// isFlushing reports whether "odradek backup flush" waits for records that are not uploaded.
+func (j *tieringJob) isFlushing() bool { return j.tiering.uploadedEnd(j.r) < j.r.tiering.flushEnd }
+
 // isOverdue reports whether records have waited so long that they are uploaded before their segment is closed.
 func (j *tieringJob) isOverdue() bool {
 	r := j.r
 	waited := r.s.Now.Mono - r.tiering.waitingSince
 	localMs := r.topic.config.Tiering.LocalRetentionMs
 	isExpired := j.kind == meta.Tiered && localMs >= 0 && waited.Milliseconds() >= localMs
-	hasLowered := j.kind == meta.Backup && r.remote.End() < r.remote.RestoredEnd // offsets; see meta.RemoteLog
-	return isExpired || hasLowered || waited >= r.s.shard.staticConfig.Duration(config.OdradekRemoteUploadIntervalMs)
+	hasLoweredOffsets := j.kind == meta.Backup && r.remote.End() < r.remote.RestoredEnd // see meta.RemoteLog
+	interval := r.s.shard.staticConfig.Duration(config.OdradekRemoteUploadIntervalMs)
+	return isExpired || hasLoweredOffsets || waited >= interval || j.isFlushing()
 }
 
 // uploadEnd returns the offset up to which a tiered log is uploaded now.
 func (j *tieringJob) uploadEnd() int64 {
 	r, c := j.r, &j.r.topic.config.Tiering
 	end, stable, isOverdue := r.uploadStart(), r.partition.LastStable(), j.isOverdue()
+	if j.isFlushing() {
+		return max(end, stable)
+	}
 	laterBytes := int64(0)
 	for s := range r.log.Reader().SegmentsFrom(end) {
 		laterBytes += s.Size

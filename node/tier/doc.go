@@ -23,5 +23,6 @@
 //
 // Client (client.go) sends the requests of one machine and has its cache. Log (log.go) finds segments and blocks,
 // and serves reads and lookups. Download copies a backup back into a local log. Package replicas decides when each of
-// them runs. Scanner (scan.go) reads the store as a whole, for package bucket and for commands.
+// them runs. Scanner (scan.go) reads the store as a whole, for package bucket and for commands. Lag (lag.go)
+// measures what the store lacks.
 package tier

@@ -22,7 +22,7 @@ var clusterAPIs = []API{
 	},
 	// Each broker describes its own directories.
 	{Key: kmsg.DescribeLogDirs, Min: 1, Max: 5, Destination: AnyBroker,
-		access: rules(onCluster(opDescribe)),
+		access: rules(onCluster(opDescribe), mayFlushBackup),
 		request: newSchema(2,
 			structs[kmsg.DescribeLogDirsRequestTopic](
 				topicName, values[int32](i32),

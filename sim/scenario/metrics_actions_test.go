@@ -93,7 +93,7 @@ func tieredActions(t metricTest) {
 		c.w.Store.Outage, c.w.Store.OutagePrefix = world.ErrStoreTimeout, ""
 		c.configure("retention.ms=1000000")
 		c.runFor(10 * time.Second)
-	}, readings{metrics.RemoteDeleteErrors: up, metrics.RemoteStoreUsable: -3, metrics.RemoteCheckpointAge: up})
+	}, readings{metrics.RemoteDeleteErrors: up, metrics.RemoteStoreUsable: -3, metrics.RemoteBackupLag: up})
 }
 
 func reassignmentActions(t metricTest) {

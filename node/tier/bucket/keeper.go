@@ -15,6 +15,7 @@ import (
 	"odradek/node/metrics"
 	"odradek/node/quorum"
 	"odradek/node/tier"
+	"odradek/node/wire"
 )
 
 const (
@@ -38,9 +39,14 @@ type Keeper struct {
 	head          *Head // as last read; nil: none
 	failure       error // of the last round
 	rounds        int
+	isWaiting     bool          // for the next round
 	waitingRounds int           // in a row, that have ended with errNoHead
 	nextReport    time.Duration // 0: no failure was reported
 	writer        *writer       // of the last epoch in which this node was the active controller; nil: none
+
+	savedVersion int64         // of the metadata that the store is known to have; -1: none
+	lag          tier.Lag      // of the metadata; its offsets are their versions, plus one
+	lastSample   time.Duration // of lag
 }
 
 // NewKeeper returns the keeper of a node. It does nothing if the node has no store.
@@ -49,7 +55,7 @@ func NewKeeper(node *local.Node, history *quorum.History, epoch func() *machine.
 		Timeout: node.Config.Duration(config.OdradekRemoteTimeoutMs),
 		Traffic: []*tier.Traffic{{}},
 	}
-	return &Keeper{node: node, history: history, epoch: epoch, requests: requests}
+	return &Keeper{node: node, history: history, epoch: epoch, requests: requests, savedVersion: -1}
 }
 
 func (k *Keeper) url() string { return k.node.Config.Text(config.OdradekRemoteURL) }
@@ -77,16 +83,49 @@ func FirstTiered(image *meta.Image) *meta.Topic {
 
 func (k *Keeper) scheduleRound() {
 	interval := max(k.node.Config.Duration(config.RemoteLogManagerTaskIntervalMs), minPause)
+	rounds := k.rounds
+	k.isWaiting = true
 	k.node.After(min(interval, firstPause<<min(k.rounds, 30)), func() {
-		if k.node.IsEnding() {
-			return
-		}
-		if k.node.Image.Version() < 0 { // there are no metadata yet
+		switch {
+		case k.rounds != rounds: // a flush has started that round
+		case k.node.Image.Version() < 0 && !k.node.IsEnding(): // there are no metadata yet
 			k.scheduleRound()
-			return
+		default:
+			k.StartRound()
 		}
-		k.node.Start(k.round, k.finishRound)
 	})
+}
+
+// StartRound starts the next round now, unless one is running.
+func (k *Keeper) StartRound() {
+	if k.isWaiting && !k.node.IsEnding() && k.node.Image.Version() >= 0 {
+		k.isWaiting = false
+		k.sampleLag()
+		k.node.Start(k.round, k.finishRound)
+	}
+}
+
+// sampleLag returns the age of the oldest change of the metadata that the store lacks.
+func (k *Keeper) sampleLag() time.Duration {
+	now, version := k.node.Now.Mono, k.node.Image.Version()
+	k.lag.Observe(version+1, version+1, version, k.lastSample)
+	k.lag.NoteSaved(k.savedVersion)
+	k.lastSample = now
+	return k.lag.Age(now)
+}
+
+// Status returns the state of the store, and the lag of the metadata.
+func (k *Keeper) Status() wire.StoreStatus {
+	s := wire.StoreStatus{
+		MetadataEnd: k.history.End(), Version: k.node.Image.Version(), SavedVersion: k.savedVersion, Lag: k.sampleLag(),
+	}
+	if k.failure != nil && (k.failure != errNoHead || k.waitingRounds > quietRounds) {
+		s.Failure = k.failure.Error()
+	}
+	if k.head != nil {
+		s.DamagedRanges = int32(len(k.head.Damage))
+	}
+	return s
 }
 
 var errNoHead = fmt.Errorf("%w: the active controller does not write to it. All nodes, including controllers, need "+
@@ -149,6 +188,7 @@ func (k *Keeper) finishRound(err error) {
 	case errors.Is(err, ErrNotOwned):
 		k.node.Broadcast(message.StoreChecked{})
 	case err == nil && k.hasReached(k.head):
+		k.savedVersion = k.head.Version
 		k.node.Broadcast(message.StoreChecked{IsWritable: true, SavedVersion: k.head.Version, Damage: k.head.Damage})
 	}
 	if err != errNoHead || k.waitingRounds > quietRounds {
@@ -227,12 +267,8 @@ func (k *Keeper) AddMetrics(out *machine.Scrape) {
 	deletions := &k.requests.Traffic[0].Delete // only this machine deletes, and it does not know all topics by name
 	out.Add(metrics.RemoteDeleteRequests, deletions.Requests, "")
 	out.Add(metrics.RemoteDeleteErrors, deletions.Errors, "")
+	out.AddFloat(metrics.RemoteBackupLag, k.sampleLag().Seconds())
 	if h := k.head; h != nil {
-		age := int64(0)
-		if h.Version < k.node.Image.Version() {
-			age = max(k.node.Now.Wall-h.Time, 0) / 1000
-		}
-		out.Add(metrics.RemoteCheckpointAge, age)
 		out.Add(metrics.RemoteDamagedRanges, int64(len(h.Damage)))
 	}
 }

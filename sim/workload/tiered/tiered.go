@@ -41,6 +41,7 @@ func (x *Workload) start() {
 			x.scheduleOutage()
 		}
 	}
+	x.StartScript(x.probeBackup)
 	if k.Switches {
 		configs := []string{"internal.segment.bytes", "1024", "remote.log.delete.on.disable", "true",
 			"min.insync.replicas", strconv.Itoa(x.Conditions.Cluster.MinISR)}
