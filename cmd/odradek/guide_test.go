@@ -147,6 +147,7 @@ func setUpGuide(t *testing.T, e *testscript.Env) error {
 		}
 	})
 	e.Setenv("HOME", e.WorkDir)
+	e.Setenv("STORE", "file://"+e.WorkDir+"/data-dev/store") // each command has its own shell, so an export is lost
 	e.Setenv("MAKEFLAGS", "--silent GO=true")
 	installErr := installBinary(e, fmt.Sprintf(defaultPorts, port, port+1))
 	g.env = e.Vars
