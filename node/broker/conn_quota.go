@@ -16,7 +16,7 @@ func (cs *connections) mustWaitForQuota(c *conn) bool {
 		c.throttle = &throttle{all: cs.quotas, resume: func() { cs.startCalls(c) }}
 	}
 	client := quota.Client{Principal: c.principal, ID: cs.parser.ClientID(c.nextFrame())}
-	c.throttle.findQuotas(client, c.nextKey(), cs.isOtherBroker(c, client.ID))
+	c.throttle.findQuotas(client, c.nextKey(), cs.isOtherBroker(c, client.ID), cs.authorizer != nil)
 	return c.throttle.scheduleResume()
 }
 

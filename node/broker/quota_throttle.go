@@ -64,8 +64,9 @@ func (t *throttle) scheduleResume() bool {
 // cancelResume cancels the timer of scheduleResume.
 func (t *throttle) cancelResume() { t.all.machine.Timers.Cancel(t) }
 
-// findQuotas sets the quotas of the next request, which has an API key and may come from another broker.
-func (t *throttle) findQuotas(client quota.Client, key int16, isBroker bool) {
+// findQuotas sets the quotas of the next request, which has an API key and may come from another broker. Without
+// ACLs any client can claim that.
+func (t *throttle) findQuotas(client quota.Client, key int16, isBroker, hasACLs bool) {
 	limits := t.all.image.Quotas()
 	t.client, t.isBroker = client, isBroker
 	if isBroker {
@@ -75,7 +76,11 @@ func (t *throttle) findQuotas(client quota.Client, key int16, isBroker bool) {
 	}
 	switch kmsg.Key(key) {
 	case kmsg.Produce:
-		t.join(quota.Produce, limits.Find(quota.Produce, client))
+		if isBroker && hasACLs { // dead letters of all tenants, which their senders have charged
+			t.quotas[quota.Produce] = quota.Quota{}
+		} else {
+			t.join(quota.Produce, limits.Find(quota.Produce, client))
+		}
 	case kmsg.Fetch, kmsg.ShareFetch:
 		t.quotas[quota.Fetch] = limits.Find(quota.Fetch, client) // above it, a fetch is empty and need not wait
 	}

@@ -50,10 +50,14 @@ func (q *workQueue) expectDeadLetters(count int) {
 	}
 }
 
-func TestDeadLettersAreWrittenOnlyWhileTheUserWhichNamedTheirTopicMayWriteToIt(t *testing.T) {
-	q := newWorkQueue(newQuotaCluster(t, oneShareCoordinator,
+func newQueueWithACLs(t *testing.T, configs ...string) *workQueue {
+	return newWorkQueue(newQuotaCluster(t, oneShareCoordinator,
 		config.Setting{Key: "authorizer.class.name", Value: config.StandardAuthorizer},
-		config.Setting{Key: "super.users", Value: wire.Anonymous}))
+		config.Setting{Key: "super.users", Value: wire.Anonymous}), configs...)
+}
+
+func TestDeadLettersAreWrittenOnlyWhileTheUserWhichNamedTheirTopicMayWriteToIt(t *testing.T) {
+	q := newQueueWithACLs(t)
 	q.createDeadLetterTopic()
 	acls := &aclCluster{t: t, w: q.w, nodes: q.w.Nodes()}
 	onGroup := aliceACL(kmsg.ACLPermissionTypeAllow, "q").(*kmsg.CreateACLsRequest)
@@ -181,7 +185,7 @@ func TestALetterIsNotBuiltAgainForEachAttempt(t *testing.T) {
 }
 
 func TestDeadLettersCountAgainstTheProducerQuotaOfTheConsumer(t *testing.T) {
-	q := newQueueOfThreeShards(t, toDeadLetters, withCopies)
+	q := newQueueWithACLs(t, toDeadLetters, withCopies)
 	q.createDeadLetterTopic()
 	for range 2 {
 		q.enqueueRecords(record.None, record.Record{Value: bytes.Repeat([]byte("z"), 4000)})
@@ -195,4 +199,21 @@ func TestDeadLettersCountAgainstTheProducerQuotaOfTheConsumer(t *testing.T) {
 	q.expectDeadLetters(1)
 	q.runFor(30 * time.Second)
 	q.expectDeadLetters(2)
+}
+
+func TestDeadLettersAreNotThrottledAsRecordsOfTheBrokerThatSendsThem(t *testing.T) {
+	q := newQueueWithACLs(t, toDeadLetters, withCopies)
+	q.createDeadLetterTopic()
+	q.request(0, &kmsg.AlterClientQuotasRequest{Entries: []kmsg.AlterClientQuotasRequestEntry{{
+		Entity: []kmsg.AlterClientQuotasRequestEntryEntity{{Type: "client-id", Name: new("odradek")}},
+		Ops:    []kmsg.AlterClientQuotasRequestEntryOp{{Key: "producer_byte_rate", Value: 1}},
+	}}})
+	q.enqueue("..")
+	q.runFor(time.Second)
+	w := q.newWorker()
+	w.expectFetch("0-1x1")
+	for offset := range int64(2) {
+		w.acknowledge(share.Reject, offset, offset)
+		q.expectDeadLetters(int(offset) + 1)
+	}
 }
