@@ -66,7 +66,19 @@ func (r *Retention) writeStart(t *env.Task, to int64) error {
 		r.opts.Owner.LogAdvanced(t.Now(), t.Out())
 		r.rollIfDeleted(t.Out())
 	}
-	return r.state.removeOldSegments(t)
+	if err := r.state.removeOldSegments(t); err != nil {
+		return err
+	}
+	r.checkpointForRemoval(t.Now(), t.Out())
+	return nil
+}
+
+// checkpointForRemoval starts a checkpoint if a deleted segment cannot be removed without one. That happens if the
+// checkpoint after its roll has failed, or a crash has interrupted it.
+func (r *Retention) checkpointForRemoval(now env.Time, out *env.Outbox) {
+	if r.segments.RemovalAwaitsCheckpoint() && !r.jobs.isBusy() {
+		r.opts.Tasks.Start(now, out, r.checkpoints.run, nil)
+	}
 }
 
 // rollIfDeleted ends the active segment if it has only deleted records. See Config.DeletesActiveSegment.
@@ -83,9 +95,7 @@ func (r *Retention) rollIfDeleted(out *env.Outbox) {
 // or the log is too large (retention.bytes). It never deletes records at or above the high watermark. It also repeats
 // the checkpoint after a roll, if that has failed and keeps a segment from being deleted.
 func (r *Retention) Retain(now env.Time, highWatermark int64, out *env.Outbox) {
-	if r.segments.RemovalAwaitsCheckpoint() && !r.jobs.isBusy() {
-		r.opts.Tasks.Start(now, out, r.checkpoints.run, nil)
-	}
+	r.checkpointForRemoval(now, out)
 	c := r.opts.Config
 	isUnlimited := c.RetentionMs < 0 && c.RetentionBytes < 0
 	if isUnlimited || r.isRunning || r.status.StopErr != nil || r.status.Truncations > 0 || r.segments.Len() == 0 {
