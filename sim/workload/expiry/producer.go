@@ -57,6 +57,9 @@ func (p *expiringProducer) run(s *client.Script) {
 			if hasEnded {
 				break
 			}
+			if p.World.Now() > p.expiresAt && p.LosesMetadata() {
+				p.trySetLimit(s) // an old copy of the metadata may lack it
+			}
 		}
 	}
 }
@@ -65,22 +68,27 @@ func (p *expiringProducer) pause(s *client.Script) {
 	s.SleepBetween(client.RetryAfter, 10*client.RetryAfter)
 }
 
-// setLimit sets producer.id.expiration.ms as a dynamic config of all brokers. It returns false if the workload stops
-// first.
+// setLimit repeats trySetLimit until it succeeds. It returns false if the workload stops first.
 func (p *expiringProducer) setLimit(s *client.Script) bool {
+	for ; !p.Stopped; p.pause(s) {
+		isSet := p.trySetLimit(s)
+		if isSet {
+			return true
+		}
+	}
+	return false
+}
+
+// trySetLimit sets producer.id.expiration.ms as a dynamic config of all brokers, and reports whether that succeeded.
+func (p *expiringProducer) trySetLimit(s *client.Script) bool {
 	limit := strconv.FormatInt(workload.ProducerExpiration.Milliseconds(), 10)
 	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
 		ResourceType: kmsg.ConfigResourceTypeBroker,
 		Configs:      []kafka.ConfigOp{{Name: "producer.id.expiration.ms", Value: &limit}},
 	}}
-	for ; !p.Stopped; p.pause(s) {
-		resp, err := s.Call(p.client, p.RandomNode(), req)
-		if err == nil && resp.(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode == 0 {
-			return true
-		}
-	}
-	return false
+	resp, err := s.Call(p.client, p.RandomNode(), req)
+	return err == nil && resp.(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode == 0
 }
 
 // beginSession gets a producer id, and creates a batch. It returns false if the workload stops first.
