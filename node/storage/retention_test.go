@@ -224,3 +224,26 @@ func deleteAtOnce(l *storage.Log) func(*env.Task) error {
 		return err
 	}
 }
+
+// A request for an idle partition waits until its log is open.
+func TestOpeningALogWithAnEmptyActiveSegmentWritesNothing(t *testing.T) {
+	d := newPlainDriver(t, 25)
+	d.config.RetentionMs = 1000
+	d.appendThree(t, "v")
+	d.now.Wall += 1001
+	d.log.Retention().Retain(d.now, d.log.End(), d.out)
+	d.runUntilIdle()
+	must(t, d.run(d.log.Close, nil))
+
+	writes := 0
+	d.onOperation = func(op *env.Disk) {
+		if op.Kind == env.Write {
+			writes++
+		}
+	}
+	_, err := d.openOnce()
+	must(t, err)
+	if writes > 0 || d.log.Start() != 3 || d.log.End() != 3 {
+		t.Errorf("the log is [%d, %d], and was opened with %d writes", d.log.Start(), d.log.End(), writes)
+	}
+}

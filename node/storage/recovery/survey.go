@@ -328,14 +328,17 @@ func (s *survey) hasOtherEpoch(offset int64, nextEpoch int32) bool {
 const smallRecoveryBytes = 16 << 10
 
 // wholeLog sums up the recovery. A segment that begins at the recovery point does not count as closed
-// cleanly: it may be new, and its directory entry not durable.
+// cleanly: it may be new, and its directory entry not durable. If it is empty, and the last checkpoint has seen it,
+// another checkpoint would write the same files again.
 func (s *survey) wholeLog() ([]finding, error) {
 	active := s.Segments.Active()
 	isClean := s.HasPoint && !s.changed && (active == nil || active.Base < s.Point.Offset)
 	wasIntact := s.HasPoint && !s.HasLoss() && s.TruncatedBytes == 0 && len(s.Rebuilt) == 0 && len(s.Damaged) == 0
 	limit := cmp.Or(s.t.Out().Knobs.SmallRecoveryBytes, smallRecoveryBytes)
+	hasFewBytes := s.RecoveredBytes > 0 && s.RecoveredBytes <= limit
+	hasEmptyTail := !s.changed && s.RecoveredBytes == 0 && s.Point.Position == 0
 	e := when(isClean, closedCleanly) |
 		when(s.Segments.StateIncomplete(), incomplete) |
-		when(wasIntact && s.RecoveredBytes > 0 && s.RecoveredBytes <= limit, smallTail)
+		when(wasIntact && (hasFewBytes || hasEmptyTail), smallTail)
 	return []finding{{subject: wholeLog, evidence: e}}, nil
 }
