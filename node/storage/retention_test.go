@@ -247,3 +247,41 @@ func TestOpeningALogWithAnEmptyActiveSegmentWritesNothing(t *testing.T) {
 		t.Errorf("the log is [%d, %d], and was opened with %d writes", d.log.Start(), d.log.End(), writes)
 	}
 }
+
+// The log is opened with an empty active segment, and a recovery point in the segment before it. Nothing is appended
+// that would start a checkpoint.
+func TestDeletedRecordsLeaveNoFileAfterAnInterruptedRoll(t *testing.T) {
+	deletions := map[string]func(*driver){
+		"DeleteRecords": func(d *driver) {
+			d.log.Retention().AdvanceStart(d.now, d.log.End(), d.out, func(env.Time, error, *env.Outbox) {})
+		},
+		"retention": func(d *driver) { d.log.Retention().Retain(d.now, d.log.End(), d.out) },
+	}
+	for name, deleteAll := range deletions {
+		t.Run(name, func(t *testing.T) {
+			d := newPlainDriver(t, 25)
+			d.config.RetentionMs = 1000
+			d.appendThree(t, "v")
+			must(t, d.run(d.log.Checkpoint, nil))
+			d.appendThree(t, "w")
+			d.config.SegmentBytes = d.log.Size()
+			must(t, d.append()) // begins a segment
+			for len(d.logFiles()) < 2 && d.runOne() {
+			}
+			d.crash()
+			d.now.Wall += 1001
+			_, err := d.openOnce()
+			must(t, err)
+			if files := d.logFiles(); len(files) != 2 || d.log.Start() != 0 || d.log.BytesToRecover() == 0 {
+				t.Fatalf("the reopened log starts at %d, and has the files %v with %d bytes to recover",
+					d.log.Start(), files, d.log.BytesToRecover())
+			}
+
+			deleteAll(d)
+			d.runUntilIdle()
+			if files := d.logFiles(); len(files) != 1 || d.log.Start() != 6 {
+				t.Errorf("the log starts at %d, and has the files %v", d.log.Start(), files)
+			}
+		})
+	}
+}
