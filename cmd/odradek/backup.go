@@ -70,6 +70,7 @@ func withBackup(url string, do func(*backup) error) (err error) {
 		return fmt.Errorf("the object store has no backup: the object %q is missing. "+
 			"Use the value of odradek.remote.url, with its prefix", bucket.HeadKey)
 	}
+	fmt.Print(b.head.Warning())
 	return do(b)
 }
 

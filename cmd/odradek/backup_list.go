@@ -50,10 +50,9 @@ func (c *backupListCmd) describe(image *meta.Image) string {
 		if t.Name != c.Topic && (c.Topic != "" || meta.HasCoordinators(t.Name)) {
 			continue
 		}
-		topics++
+		topics, offsets = topics+1, offsets+countOffsets(t)
 		for _, p := range t.Partitions {
-			l := t.RemoteLog(p.Index)
-			offsets, bytes = offsets+l.End()-l.Start, bytes+l.List.Bytes
+			bytes += t.RemoteLog(p.Index).List.Bytes
 		}
 	}
 	switch {
@@ -63,4 +62,13 @@ func (c *backupListCmd) describe(image *meta.Image) string {
 		return "none\t-\t-"
 	}
 	return fmt.Sprintf("%v\t%d\t%d", image.Topic(c.Topic).ID, offsets, bytes)
+}
+
+// countOffsets returns how many offsets the store has of a topic.
+func countOffsets(t *meta.Topic) (n int64) {
+	for _, p := range t.Partitions {
+		l := t.RemoteLog(p.Index)
+		n += l.End() - l.Start
+	}
+	return n
 }

@@ -80,7 +80,7 @@ func printVerified(image *meta.Image, damage []meta.RemoteDamage) error {
 		return err
 	}
 	if len(empty) > 0 {
-		fmt.Printf("The store has no records of these topics: %s. Only tiered and compacted topics are backed up.\n",
+		fmt.Printf("The store has no records of these topics: %s. They are empty, or neither tiered nor compacted.\n",
 			strings.Join(empty, ", "))
 	}
 	if len(damage) > 0 {

@@ -213,7 +213,11 @@ func (c *recoverCmd) rebuild(settings *config.Broker, own *recovery.Survey) (err
 		return err
 	}
 	readStore := func(t *env.Task) (*recovery.Store, error) {
-		return recovery.ReadStoreAsOf(t, settings, c.AsOf.millis())
+		s, err := recovery.ReadStoreAsOf(t, settings, c.AsOf.millis())
+		if err == nil && req.Restore {
+			err = s.Verify(t, settings)
+		}
+		return s, err
 	}
 	req.Store, err = runWithStore(store, readStore)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -22,6 +23,9 @@ import (
 	"odradek/node/tier"
 	"odradek/node/tier/bucket"
 )
+
+// defaultBatch is the default of --batch-size.
+const defaultBatch = 1048588
 
 // restoringConfigs are the configs that a topic has while it is restored, so that its records keep their timestamps.
 var restoringConfigs = map[string]string{
@@ -41,7 +45,12 @@ func (c *topicRestoreCmd) restoreFromStore(ctx context.Context) error {
 		}
 		configs := source.configs()
 		maps.Copy(configs, c.Config)
-		if size, err := strconv.ParseInt(configs["max.message.bytes"], 10, 32); err == nil {
+		if size, err := strconv.ParseInt(
+			configs["max.message.bytes"],
+			10,
+			32,
+		); err == nil &&
+			c.BatchSize == defaultBatch {
 			c.BatchSize = int32(min(max(size, 512), 1<<26)) // the limits of the client
 		}
 		cl, err := c.dialProducer(ctx)
@@ -52,7 +61,11 @@ func (c *topicRestoreCmd) restoreFromStore(ctx context.Context) error {
 		if err := c.create(ctx, cl, source.topic, configs); err != nil {
 			return err
 		}
-		if err := c.copy(ctx, cl, source); err != nil {
+		err = c.copy(ctx, cl, source)
+		if errors.Is(err, kerr.MessageTooLarge) {
+			err = fmt.Errorf("%w. Raise --batch-size above the size of the record before its compression", err)
+		}
+		if err != nil {
 			return fmt.Errorf("%w. Topic %s is incomplete: delete it before you repeat the command", err, c.Topic)
 		}
 		return c.finishConfigs(ctx, cl, configs)
@@ -95,7 +108,7 @@ func (c *topicRestoreCmd) copy(ctx context.Context, cl *kgo.Client, source *topi
 			return err
 		}
 		origin := ""
-		if l.HasRecords() {
+		if sent > 0 {
 			origin = fmt.Sprintf(" They had the offsets %d to %d.", l.Start, l.End()-1)
 		}
 		fmt.Printf("Restored %d records to %s-%d.%s\n", sent, c.Topic, p.Index, origin)
@@ -131,31 +144,50 @@ type topicBackup struct {
 
 	image *meta.Image
 	topic *meta.Topic
+	time  int64 // of the checkpoint, in ms
 }
 
 // find chooses the last checkpoint until a time in which a topic has records, and checks that their objects exist.
+// Without a time it refuses a name that several topics have had: the last one may be the rest of a failed restore, or
+// a topic that a producer has created again.
 func (b *topicBackup) find(s tier.Scanner, name string, until asOf) error {
 	checkpoints, err := b.head.AsOf(until.millis())
 	if err != nil {
 		return err
 	}
+	var found, choices []string // the ids of the topics, and a line for each
 	for _, c := range checkpoints {
-		b.image, err = c.Read(s.Task, s.Requests)
-		if tier.IsDamage(err) && b.allowsMissing {
+		image, err := c.Read(s.Task, s.Requests)
+		if tier.IsDamage(err) && (b.allowsMissing || b.topic != nil) {
 			continue
 		}
 		if err != nil {
 			return fmt.Errorf("the checkpoint of %s cannot be read: %w. If it is lost, add --allow-missing to use "+
 				"one before it", bucket.FormatTime(c.Time), err)
 		}
-		b.topic = b.image.Topic(name)
-		if b.topic != nil && b.topic.HasRemoteRecords() {
-			fmt.Printf("Restoring topic %s with the id %v, as of %s.\n", name, b.topic.ID, bucket.FormatTime(c.Time))
-			return b.verify(s)
+		t := image.Topic(name)
+		if t == nil || !t.HasRemoteRecords() || slices.Contains(found, t.ID.String()) {
+			continue
+		}
+		if b.topic == nil {
+			b.image, b.topic, b.time = image, t, c.Time
+		}
+		found = append(found, t.ID.String())
+		choices = append(choices, fmt.Sprintf("  --as-of %s  (id %v, %d offsets)",
+			bucket.FormatTime(c.Time), t.ID, countOffsets(t)))
+		if until != 0 {
+			break
 		}
 	}
-	return fmt.Errorf("no checkpoint has records of topic %s. Only tiered and compacted topics are backed up, and "+
-		"the oldest checkpoint is of %s", name, bucket.FormatTime(b.head.All()[0].Time))
+	switch {
+	case b.topic == nil:
+		return fmt.Errorf("no checkpoint has records of topic %s. Only tiered and compacted topics are backed up, "+
+			"and the oldest checkpoint is of %s", name, bucket.FormatTime(b.head.All()[0].Time))
+	case len(found) > 1:
+		return fmt.Errorf("several topics have had the name %s. Choose one:\n%s", name, strings.Join(choices, "\n"))
+	}
+	fmt.Printf("Restoring topic %s with the id %v, as of %s.\n", name, b.topic.ID, bucket.FormatTime(b.time))
+	return b.verify(s)
 }
 
 func (b *topicBackup) verify(s tier.Scanner) error {

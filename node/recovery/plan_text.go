@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"odradek/node/meta"
+	"odradek/node/tier/bucket"
 )
 
 // String returns what the plan uses, what may be missing, and what it will write.
@@ -99,9 +100,10 @@ func (p *Plan) describeStore(b *strings.Builder) {
 	if p.Head == nil {
 		return
 	}
+	b.WriteString(p.Head.Warning())
 	if n, _ := p.partitionsWith(Restored); n > 0 {
 		fmt.Fprintf(b, "%d partitions are restored from the store, as of %s; empty internal ones are not listed:\n",
-			n, formatTime(p.AsOf))
+			n, bucket.FormatTime(p.AsOf))
 		p.describeRestored(b)
 		b.WriteString(p.describeMissing())
 		b.WriteString("Later records are lost, and new ones get their offsets. Group offsets beyond END are lowered.\n")

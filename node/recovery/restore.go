@@ -21,16 +21,15 @@ import (
 // Store is what the object store has.
 type Store struct {
 	Head       *bucket.Head
-	Checkpoint bucket.Checkpoint // one of Head
-	Image      *meta.Image       // of Checkpoint
-	Damage     []meta.RemoteDamage
+	Checkpoint bucket.Checkpoint   // one of Head
+	Image      *meta.Image         // of Checkpoint
+	Damage     []meta.RemoteDamage // see Verify
 }
 
 // storeNode stands for the store where a node id is expected.
 const storeNode = -1
 
-// ReadStore reads the newest checkpoint, and checks that its objects exist. It returns nil if the node has no store, or
-// that has no head.
+// ReadStore reads the newest checkpoint. It returns nil if the node has no store, or that has no head.
 func ReadStore(t *env.Task, b *config.Broker) (*Store, error) {
 	return ReadStoreAsOf(t, b, math.MaxInt64)
 }
@@ -47,13 +46,24 @@ func ReadStoreAsOf(t *env.Task, b *config.Broker, time int64) (*Store, error) {
 	}
 	s := &Store{Head: head}
 	s.Checkpoint, s.Image, err = head.ReadAsOf(scanner, time)
-	if err == nil {
-		s.Damage, err = (&bucket.Verifier{Scanner: scanner, Image: s.Image}).Run(nil)
-	}
 	if err != nil {
 		return nil, err
 	}
 	return s, nil
+}
+
+// Verify sets the Damage, which a restore has to know. It checks that all objects exist, and reads those that the new
+// cluster has to download: a damaged one would keep its partition offline. s may be nil.
+func (s *Store) Verify(t *env.Task, b *config.Broker) (err error) {
+	if s == nil {
+		return nil
+	}
+	v := bucket.Verifier{Scanner: tier.Scanner{Task: t, Requests: requestsOf(b)}, Image: s.Image}
+	v.ReadsContent = func(p meta.PartitionKey, _ *meta.RemoteObject) bool {
+		return s.Image.TopicByID(p.Topic).RemoteLog(p.Index).Kind == meta.Backup
+	}
+	s.Damage, err = v.Run(nil)
+	return err
 }
 
 // isEarlier reports whether the store has a later checkpoint than the one that is restored.

@@ -79,6 +79,9 @@ func restoreNode(t *env.Task, w *world.World, req recovery.Request) (plan *recov
 	if err == nil && req.Store != nil && w.Rand.IntN(3) == 0 { // --as-of
 		req.Store, err = recovery.ReadStoreAsOf(t, req.Config, world.OneOf(w.Rand, req.Store.Head.All()...).Time)
 	}
+	if err == nil {
+		err = req.Store.Verify(t, req.Config)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -178,6 +178,25 @@ func TestRecordsThatOnlyTheStoreHadAreReportedMissing(t *testing.T) {
 	restored.expectTiers(2, 3, 2, -1)
 }
 
+func TestARestoreReadsTheBackupOfACompactedTopic(t *testing.T) {
+	c := newRackCluster(t, storeSettings...)
+	c.create()
+	c.configure("cleanup.policy=compact")
+	for _, key := range []string{"damaged", "intact"} {
+		c.produceKey(key, []byte(key))
+		c.runFor(uploadTime)
+	}
+	c.stopAll()
+	c.flipObject(c.objects("segments")[0])
+	if err := c.tryRestore(false, func() {}); !strings.Contains(fmt.Sprint(err), "t-0: offsets 0 to 0") {
+		t.Fatalf("the error of the restore is %v", err)
+	}
+	restored := c.restoreAsOf(math.MaxInt64, recovery.Request{AllowsMissing: true})
+	if p := restored.fetch(0, 0, 13, 1, -1, time.Second); p.LogStartOffset != 1 || len(p.RecordBatches) == 0 {
+		t.Errorf("the intact record is not restored: %+v", p)
+	}
+}
+
 // The first restored cluster uploads new records of the topic, but not the lowered offset.
 func TestASecondRestoreDoesNotRaiseALoweredOffset(t *testing.T) {
 	c := newBackupCluster(t)

@@ -79,6 +79,9 @@ func (c *rackCluster) tryRestoreAsOf(asOf int64, req recovery.Request, confirm f
 		func(t *env.Task) (err error) {
 			req.Store, err = recovery.ReadStoreAsOf(t, settings, asOf)
 			if err == nil {
+				err = req.Store.Verify(t, settings)
+			}
+			if err == nil {
 				plan, err = recovery.Decide(req)
 			}
 			return err

@@ -66,6 +66,15 @@ func readHead(t *env.Task, r tier.Requests, key string) (*Head, error) {
 	return h, nil
 }
 
+// Warning returns a line for an operator if ReadHead has found only a copy, or else "".
+func (h *Head) Warning() string {
+	if h.etag != "" {
+		return ""
+	}
+	return fmt.Sprintf("WARNING: the object %q is missing. Its last copy is of %s; later uploads are unknown.\n",
+		HeadKey, FormatTime(h.Time))
+}
+
 // checksumLine returns what follows the JSON of a head.
 func checksumLine(text []byte) string { return fmt.Sprintf("\n%08x\n", diskio.Checksum(text)) }
 
