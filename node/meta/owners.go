@@ -134,6 +134,9 @@ func (c *Controller) Charge(client limit.Client, records []Record) ([]Record, *l
 	im := c.image
 	var growth, moved int64
 	for _, r := range records {
+		if x, ok := r.(*ConfigRecord); ok && x.ResourceType == ResourceBroker && x.Name == limit.Metadata.String() {
+			continue // the limit can be raised also if it is exceeded
+		}
 		growth += int64(im.growth(r))
 	}
 	for _, res := range im.extendedResources(client, records) {

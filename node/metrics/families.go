@@ -168,7 +168,7 @@ var (
 	RemoteFetchErrors = define(Counter, "kafka_server_brokertopicmetrics_remotefetcherrors_total",
 		"Reads from the store that failed, or returned damaged bytes.", "topic")
 	RemoteDeleteRequests = define(Counter, "kafka_server_brokertopicmetrics_remotedeleterequests_total",
-		"Deletions of an object of an existing topic.", "topic")
+		"Deletions of an object by this controller. The topic is always empty.", "topic")
 	RemoteDeleteErrors = define(Counter, "kafka_server_brokertopicmetrics_remotedeleteerrors_total",
 		"Deletions of an object that failed.", "topic")
 	RemoteCopyLagBytes = define(Gauge, "kafka_server_brokertopicmetrics_remotecopylagbytes",

@@ -65,6 +65,11 @@ func (c *cleaner) configure() {
 	c.enabled = settings.Bool(config.LogCleanerEnable) && threads > 0
 	c.backoff = max(settings.Duration(config.LogCleanerBackoffMs), minCleanerBackoff)
 	c.nanosPerByte, c.busyUntil = 0, 0
+	for _, x := range []*turn{c.current, c.long} {
+		if x != nil {
+			x.resumeAt = 0 // its pause was for the old rate
+		}
+	}
 	if rate := settings.Float(config.LogCleanerIOMaxBytesPerSecond); rate > 0 {
 		c.nanosPerByte = float64(time.Second) / max(rate/float64(settings.NumShards), 1)
 	}

@@ -107,6 +107,7 @@ var undrawnSettings = map[string]string{
 	`^(offsets.topic|transaction.state.log|share.*)\.segment`:   "at least 1 MiB; log.roll.ms ends these segments",
 	`window.size.seconds$|fetch.min.bytes$`:                     "the default is the smallest value",
 	`^group.share.initialize.retry`:                             "it applies only after errors that no fault causes",
+	`^odradek\.limit\.`:                                         "the second act of the hostile client reaches them",
 	`^log\.flush\.`:                                             "by default each record is synced at once",
 }
 

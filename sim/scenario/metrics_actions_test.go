@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"testing"
@@ -11,7 +12,6 @@ import (
 
 	"odradek/faults"
 	"odradek/node/config"
-	"odradek/node/env"
 	"odradek/node/metrics"
 	"odradek/node/wire"
 	"odradek/sim/world"
@@ -70,13 +70,17 @@ func versionActions(t metricTest) {
 }
 
 func tieredActions(t metricTest) {
-	c := newTieredCluster(t.T, allReplicas, "local.retention.ms=1")
+	c := newBackupCluster(t.T, "local.retention.ms=1")
+	c.upload(1)
+	t.expect(c.w, func() { c.deleteObjects(c.objects("segments")[0]); c.runFor(uploadTime) },
+		readings{metrics.RemoteDamagedRanges: 3})
+	c = newTieredCluster(t.T, allReplicas, "local.retention.ms=1")
 	t.expect(c.w, func() { c.upload(3) }, readings{
 		metrics.RemoteCopyBytes: up, metrics.RemoteCopyRequests: up, metrics.RemoteCopyErrors: 0,
 		metrics.RemoteLogSize: up, metrics.RemoteSegments: 3, metrics.RemoteCopyLagBytes: 0,
 	})
 	fetch := func() { c.fetch(c.leader, c.leader, 13, 1, -1, time.Second) }
-	c.w.Store.Outage, c.w.Store.OutagePrefix = world.ErrStoreTimeout, "topics/"
+	c.w.Store.Outage, c.w.Store.OutagePrefix = world.ErrStoreTimeout, fmt.Sprintf("topics/%v/0/segments", c.topic)
 	t.expect(c.w, func() { fetch(); c.upload(3); c.runFor(10 * time.Second) }, readings{
 		metrics.RemoteCopyErrors: up, metrics.RemoteFetchErrors: up, metrics.RemoteFailingPartitions: 1,
 		metrics.RemoteCopyLagBytes: up, metrics.RemoteCopyLagSegments: up,
@@ -87,9 +91,9 @@ func tieredActions(t metricTest) {
 	t.expect(c.w, func() { c.deleteBefore(2); c.runFor(uploadTime) },
 		readings{metrics.RemoteDeleteRequests: up, metrics.RemoteDeleteErrors: 0, metrics.RemoteSegments: -2})
 	t.expect(c.w, func() {
-		deletions := c.w.Store.Requests[env.DeleteObject]
+		c.w.Store.Outage = world.ErrStoreUnavailable
 		c.deleteBefore(6)
-		c.w.RunUntil(uploadTime, func() bool { return c.w.Store.Requests[env.DeleteObject] > deletions+2 })
+		c.runFor(uploadTime)
 		c.w.Store.Outage, c.w.Store.OutagePrefix = world.ErrStoreTimeout, ""
 		c.configure("retention.ms=1000000")
 		c.runFor(10 * time.Second)

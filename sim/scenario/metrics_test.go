@@ -38,6 +38,9 @@ func sumMetrics(nodes ...*world.Node) readings {
 }
 
 func isSelected(s metrics.Series) bool {
+	if s.Family == metrics.RemoteDeleteRequests || s.Family == metrics.RemoteDeleteErrors {
+		return true // they are counted only for all topics together
+	}
 	for i, label := range s.Labels {
 		if want, ok := selectedLabels[label]; ok && s.Values[i] != want {
 			return false

@@ -23,7 +23,7 @@ type Check struct {
 
 	peers   []peer
 	version int64 // of the metadata from which peers were taken
-	rounds  int   // that have read another clock; a broker that reaches no node cannot register anyway
+	rounds  int   // that have ended
 
 	wasCompared bool          // onCompared was called
 	own         int64         // offset of the system clock at the last tick
@@ -170,9 +170,7 @@ func (k *Check) count(isComplete bool) {
 		return
 	}
 	k.round = nil
-	if len(r.others) > 0 {
-		k.rounds++
-	}
+	k.rounds++
 	k.publish()
 	k.report(r)
 	if k.vote.isConfirmed() {

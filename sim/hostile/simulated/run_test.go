@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/wire"
@@ -50,7 +51,8 @@ func TestEveryAPIOfClientsSucceedsSometimes(t *testing.T) {
 	for seed := uint64(0); seed < 20 && len(missing) > 0; seed++ {
 		o := options(seed, hostile.SuperUser, 20)
 		o.Around = func(_ *hostile.Request, send func() kmsg.Response) {
-			if resp := send(); resp != nil && wire.ErrorCode(resp) == 0 {
+			resp := send() // an election that is not needed has passed all checks
+			if resp != nil && (wire.ErrorCode(resp) == 0 || wire.ErrorCode(resp) == kerr.ElectionNotNeeded.Code) {
 				delete(missing, wire.KeyName(resp.Key()))
 			}
 		}
