@@ -21,11 +21,15 @@ type Changer struct {
 	sendToAny driver.Sender
 }
 
-// NewChanger returns the Changer of a run whose topics exist.
+// NewChanger returns the Changer of a run whose topics exist. It starts the run's updates of voters.
 func NewChanger(w *world.World, k Params, clients *driver.Driver) *Changer {
-	return &Changer{
+	c := &Changer{
 		Recreator: clients.NewRecreator(), w: w, voters: k.Cluster.Voters(), sendToAny: clients.NewSender("changer"),
 	}
+	if k.VoterUpdates {
+		c.updateVoters()
+	}
+	return c
 }
 
 // Fence sends heartbeats in the name of a broker: one that asks for a fence, and after d one that does not. The
@@ -59,15 +63,22 @@ func (c *Changer) sendHeartbeat(b meta.Broker, wantFence bool) {
 	b.FullDirs.AddTo(req)
 	meta.AddLogEnds(req, nil)
 	for _, index := range c.voters {
-		voter := c.w.Nodes()[index]
-		if voter.HasOtherLog {
-			continue
-		}
-		var conn *world.Conn
-		from := world.Origin{Host: "changer", Listener: world.Controller}
-		conn = c.w.DialAs(from, voter, func([]byte) { conn.Close() }, func() {})
-		conn.Send(wire.AppendRequest(nil, 1, wire.NodeClientID, req))
+		c.sendToVoter(c.w.Nodes()[index], req, func([]byte) {})
 	}
+}
+
+// sendToVoter sends a request as a node does. If a response arrives, done gets its frame.
+func (c *Changer) sendToVoter(voter *world.Node, req kmsg.Request, done func(frame []byte)) {
+	if voter.HasOtherLog {
+		return
+	}
+	var conn *world.Conn
+	receive := func(frame []byte) {
+		conn.Close()
+		done(frame)
+	}
+	conn = c.w.DialAs(world.Origin{Host: "changer", Listener: world.Controller}, voter, receive, func() {})
+	conn.Send(wire.AppendRequest(nil, 1, wire.NodeClientID, req))
 }
 
 // FollowerOutsideISR returns a running node that is missing in the ISR of a partition of a leader, or nil.

@@ -96,6 +96,24 @@ func lostReplicasPlan(rng *rand.Rand, k Params, b faults.Budget) (plan faults.Pl
 	return plan
 }
 
+// withRestoredSegments begins a quarter of the runs with old copies that replace segments under a running process,
+// which then opens the logs again. Only a process that has run for a while loses records, and so the faults of the plan
+// are left out until then. Runs with retention have none: the process would not see the segments that it has deleted.
+func withRestoredSegments(rng *rand.Rand, k Params, plan faults.Plan) faults.Plan {
+	if k.Workload.Retention > 0 || rng.IntN(4) > 0 {
+		return plan
+	}
+	const segments, at = 8, cluster.ManifestDelay
+	plan = withoutFaultsBefore(plan, at+time.Second)
+	f := faults.Fault{Kind: faults.FileDamage, On: rng.IntN(k.Cluster.Brokers), At: at}
+	f.File = faults.Damage{Action: faults.Restore, Target: faults.Segment, CopiedAt: world.RandomBelow(rng, at)}
+	for number := range uint64(segments) {
+		f.Bit = number
+		plan = append(plan, f)
+	}
+	return plan
+}
+
 // drawDamage draws a damage of files. One in four removes records under a running process, which has to set the
 // partition aside, and one in four during a restart. Among all kinds, actions and targets that would be rare.
 func drawDamage(rng *rand.Rand, b faults.Budget) faults.Fault {

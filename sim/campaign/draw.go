@@ -22,8 +22,8 @@ type Forced struct {
 
 // Check returns an error if the runs of a campaign cannot have what is forced. It names flags of "odradek sim".
 func (f Forced) Check(c Campaign) error {
-	if f.Small && c != Crashes && c != LoseDisks {
-		return fmt.Errorf("--small needs --campaign %v or %v", Crashes, LoseDisks)
+	if f.Small && c != Crashes && c != LoseDisks && c != DamageFiles {
+		return fmt.Errorf("--small needs --campaign %v, %v or %v", Crashes, LoseDisks, DamageFiles)
 	}
 	if name, reason := f.conflict(f.drawBase(c, baseStream(0)).Conditions()); name != "" {
 		return fmt.Errorf("--%s has no effect in the campaign %v: %s; remove it, or --campaign", name, c, reason)
@@ -100,6 +100,7 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 		k.Triggers = env.RandStream(seed, 0, "triggers").IntN(2) == 0
 	}
 	k.drawRareDisaster(env.RandStream(seed, 0, "loss of the quorum"))
+	k.drawVoterUpdates(env.RandStream(seed, 0, "updates of voters"))
 	return k
 }
 
@@ -114,6 +115,12 @@ func baseStream(seed uint64) *rand.Rand { return env.RandStream(seed, 0, "knobs"
 // DrawPlan returns the faults of a seed.
 func (k Params) DrawPlan(seed uint64) faults.Plan {
 	plan := k.DrawBasePlan(seed)
+	if k.Faults && (k.Campaign == Default || k.Campaign == Crashes) && k.Cluster.Replicas > 1 {
+		plan = withPendingWrites(env.RandStream(seed, 0, "pending writes"), k, plan)
+	}
+	if k.VoterUpdates {
+		plan = withTruncatingVoter(env.RandStream(seed, 0, "a truncating voter"), k, plan)
+	}
 	if k.Losses.DamagedFiles && k.Campaign == Default {
 		plan = append(plan, fileDamagePlan(env.RandStream(seed, 0, "damage of files"), k)...)
 	}
@@ -129,7 +136,7 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	if k.SameDamage {
 		plan = append(plan, sameDamagePlan(env.RandStream(seed, 0, "damage on all nodes"), k)...)
 	}
-	if k.Faults && k.Campaign == Default {
+	if k.Faults && k.Campaign == Default && !k.VoterUpdates {
 		plan = append(plan, drawDeposedController(env.RandStream(seed, 0, "a deposed controller"), k)...)
 	}
 	if k.Triggers {
@@ -144,6 +151,9 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	if k.Faults && !k.Campaign.ExceedsGuarantees() {
 		plan = append(plan, drawAcksAndStalls(env.RandStream(seed, 0, "acknowledgements and stalls"), k)...)
 		plan = append(plan, drawShareFaults(env.RandStream(seed, 0, "faults of share groups"), k)...)
+	}
+	if k.Campaign == DamageFiles && k.Losses.HealthyNode == 0 {
+		plan = withRestoredSegments(env.RandStream(seed, 0, "restored segments"), k, plan)
 	}
 	return plan
 }

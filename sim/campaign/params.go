@@ -31,7 +31,8 @@ type Params struct {
 	Ending   Ending          // how the nodes are restarted before the final read
 	Small    bool            // see makeSmall; the checks in the quiet cluster are left out
 
-	SameDamage bool `json:",omitzero"` // all nodes lose the same files, see sameDamagePlan
+	SameDamage   bool `json:",omitzero"` // all nodes lose the same files, see sameDamagePlan
+	VoterUpdates bool `json:",omitzero"` // the endpoints of voters change, see drawVoterUpdates
 
 	Knobs         env.Knobs        `json:",omitzero"`  // constants of the nodes, see drawKnobs
 	SmallSettings map[string]int64 `json:",omitempty"` // by key; the cluster and the workloads override them

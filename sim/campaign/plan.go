@@ -133,3 +133,8 @@ func clusterBudget(k Params) faults.Budget {
 		},
 	}
 }
+
+// withoutFaultsBefore removes the faults that begin before a time. Some situations arise only in a healthy cluster.
+func withoutFaultsBefore(plan faults.Plan, t time.Duration) faults.Plan {
+	return slices.DeleteFunc(plan, func(f faults.Fault) bool { return !f.ByOp && f.At < t })
+}

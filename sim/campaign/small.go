@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"odradek/node/record"
+	"odradek/sim/cluster"
 )
 
 // makeSmall reduces a run to what replication needs: few nodes, partitions and records, and short
@@ -14,6 +15,9 @@ func (k *Params) makeSmall(rng *rand.Rand) {
 	k.Workload.RemoveGroups()
 	k.Workload.Topics, k.Workload.Partitions = 1, 1+rng.Int32N(2)
 	k.Workload.Length = time.Duration(1500+rng.IntN(1500)) * time.Millisecond
+	if k.Losses.DamagedFiles { // records are removed only from a process that has run that long
+		k.Workload.Length += cluster.ManifestDelay
+	}
 	k.Workload.Log.Producers, k.Workload.Log.Consumers = k.Workload.Log.Producers[:1], k.Workload.Log.Consumers[:1]
 	p := &k.Workload.Log.Producers[0]
 	p.Interval, p.Padding, p.IdleTime, p.Codec = p.Interval+20*time.Millisecond, min(p.Padding, 200), 0, record.None

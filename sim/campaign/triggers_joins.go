@@ -61,3 +61,44 @@ func drawQuickElections(rng *rand.Rand, k Params) (plan faults.Plan) {
 	}
 	return plan
 }
+
+// withPendingWrites begins a fifth of the runs with elections of followers whose writes are pending. The leader is
+// fenced when it has sent records, and one follower's write of them is stalled. Then the disk is full, or the node
+// loses power, while the other followers have the records and hear late from their new leader. That needs a complete
+// ISR, and so the faults of the plan are left out during this time.
+func withPendingWrites(rng *rand.Rand, k Params, plan faults.Plan) faults.Plan {
+	if rng.IntN(5) > 0 {
+		return plan
+	}
+	const rounds, stall = 2, 200 * time.Millisecond
+	start := stall/2 + world.RandomBelow(rng, stall/2)
+	end := start + rounds*2*stall
+	plan = withoutFaultsBefore(plan, end)
+	for at := start; at < end; at += 2 * stall {
+		for _, f := range drawPendingWrite(rng, k.Cluster.Brokers, stall) {
+			plan = append(plan, f.Later(at))
+		}
+	}
+	return plan
+}
+
+// drawPendingWrite draws one election of withPendingWrites, at time 0. It takes twice as long as the stall.
+func drawPendingWrite(rng *rand.Rand, brokers int, stall time.Duration) faults.Plan {
+	node := rng.IntN(brokers)
+	failure := faults.Fault{Kind: faults.DiskFull, On: node, At: stall * 9 / 10, Until: stall * 7 / 5}
+	if rng.IntN(4) == 0 {
+		failure = faults.Fault{Kind: faults.PowerCut, On: node, At: failure.At, Delay: stall / 10}
+	}
+	plan := faults.Plan{
+		{Kind: faults.Fence, On: faults.AnyNode, Trigger: world.AckTrigger + world.ReplicaFetch, Delay: stall / 20},
+		{Kind: faults.Stall, On: node, Trigger: "write:log", Until: stall},
+		failure,
+	}
+	for other := range brokers {
+		if other != node {
+			lag := faults.Fault{Kind: faults.Lag, On: other, At: failure.At, Until: stall * 3 / 2, Delay: stall}
+			plan = append(plan, lag)
+		}
+	}
+	return plan
+}
