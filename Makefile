@@ -41,7 +41,7 @@ CAMPAIGNS := crashes lose-disks lose-all-but-one truncate-tail lose-voter bit-ro
 verify: verify-tests verify-seeds
 
 verify-tests: build
-	$(GO) test -vet=off -timeout 20m ./...
+	$(GO) test -vet=off -timeout 20m $(if $(SKIPPED_TESTS),-skip $(SKIPPED_TESTS)) ./...
 	$(GO) test -vet=off -tags synctests ./kafkatest/examples
 
 # CI runs fewer seeds.
@@ -113,7 +113,7 @@ vuln:
 race:
 	$(GO) test -race -timeout 2h ./...
 
-# Short samples of race, mutants and interop, for CI. Only node/host and what is built on it has goroutines.
+# Short samples of race, mutants and interop. Only node/host and what is built on it has goroutines.
 .PHONY: race-sample mutants-sample interop-sample
 race-sample:
 	$(GO) test -race -short -vet=off ./node/host/... ./kafkatest/...

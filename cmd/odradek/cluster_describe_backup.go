@@ -66,8 +66,8 @@ func storeProblems(backups []admin.Backup) (all []problem) {
 		if b.Status == nil {
 			continue
 		}
-		if why := b.Status.Failure; why != "" {
-			unusable = problem{fmt.Sprintf("Broker %d cannot use the object store: %s", b.Broker, why),
+		if reason := b.Status.Failure; reason != "" {
+			unusable = problem{fmt.Sprintf("Broker %d cannot use the object store: %s", b.Broker, reason),
 				"Records stay on the disks until it works: see docs/tiered_storage.md."}
 		}
 		if n := b.Status.DamagedRanges; n > 0 {

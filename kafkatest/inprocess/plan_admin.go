@@ -53,7 +53,7 @@ func (p *player) administerOne(f faults.Fault) (isHit bool, err error) {
 		err = p.Rebalance(p.ctx, f.Name)
 		return err == nil, err
 	case faults.AddMember:
-		err = p.addMember(p.ctx, f.Name)
+		err = p.admin.addMember(p.ctx, f.Name)
 		return err == nil, err
 	case faults.AbortTransaction:
 		return p.abortTransactions(p.ctx, f.Name)
@@ -89,7 +89,7 @@ func (p *player) administerAll(ctx context.Context, kind faults.Kind) (isHit boo
 	case faults.Rebalance:
 		return p.rebalanceAll(ctx)
 	case faults.AddMember:
-		return p.addMemberToAll(ctx)
+		return p.admin.addMemberToAll(ctx)
 	case faults.AbortTransaction:
 		return p.abortTransactions(ctx, faults.All)
 	}

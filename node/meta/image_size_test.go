@@ -11,7 +11,7 @@ import (
 	"odradek/node/env"
 )
 
-func (im *Image) size() int { return int(im.owners.usage.Total()) }
+func sizeOf(im *Image) int { return int(im.owners.usage.Total()) }
 
 func TestTheSizeOfAnImageDoesNotDependOnItsHistory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -20,8 +20,8 @@ func TestTheSizeOfAnImageDoesNotDependOnItsHistory(t *testing.T) {
 			replay(t, im, drawChange(t, im))
 		}
 		records := allRecords(im)
-		if rebuilt := ImageFromSnapshot("", int64(len(records)), records); rebuilt.size() != im.size() {
-			t.Fatalf("%d bytes, and %d after a snapshot", im.size(), rebuilt.size())
+		if rebuilt := ImageFromSnapshot("", int64(len(records)), records); sizeOf(rebuilt) != sizeOf(im) {
+			t.Fatalf("%d bytes, and %d after a snapshot", sizeOf(im), sizeOf(rebuilt))
 		}
 	})
 }
@@ -38,12 +38,12 @@ func TestEachKindOfRecordCountsUntilItIsRemoved(t *testing.T) {
 	} {
 		im := NewImage()
 		replay(t, im, c[0])
-		if im.size() < len(Encode(nil, c[0])) {
-			t.Errorf("%T counts as %d bytes", c[0], im.size())
+		if sizeOf(im) < len(Encode(nil, c[0])) {
+			t.Errorf("%T counts as %d bytes", c[0], sizeOf(im))
 		}
 		replay(t, im, c[1])
-		if im.size() != 0 {
-			t.Errorf("%d bytes are left after %T", im.size(), c[1])
+		if sizeOf(im) != 0 {
+			t.Errorf("%d bytes are left after %T", sizeOf(im), c[1])
 		}
 	}
 }

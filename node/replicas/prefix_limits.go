@@ -22,8 +22,8 @@ const (
 	measuredPerStep    = 1000    // replicas
 	minTombstoneBytes  = 1 << 20 // that a shard accepts for a prefix at its limit
 
-	// settlingSums is the number of responses after which the sum of a new limit includes all shards.
-	settlingSums = 5
+	// completeSums is the number of responses after which the sum of a new limit includes all shards.
+	completeSums = 5
 
 	// A segment takes this much of a disk even if it has one small record: its files, and blocks reserved for appends.
 	// Only the first segments of a replica are free of that, so that usual logs count with their exact size.
@@ -53,7 +53,7 @@ type prefixUsage struct {
 	own     int64 // in this shard: measured, and appended since
 	others  int64 // in all other shards: reported, and the copies of what this one has appended since
 	ceiling int64 // up to which tombstones are accepted; 0: the limit is not reached
-	sums    int   // responses of the controller, up to settlingSums
+	sums    int   // responses of the controller, up to completeSums
 }
 
 func (u *prefixUsage) bytes() int64 { return u.own + u.others }
@@ -173,7 +173,7 @@ func (p *prefixLimits) handleResponse(resp kmsg.Response) {
 
 // noteSum updates the ceiling after a response. The first sums may be too small, so their ceiling does not last.
 func (u *prefixUsage) noteSum() {
-	if u.sums < settlingSums {
+	if u.sums < completeSums {
 		u.sums, u.ceiling = u.sums+1, 0
 	}
 	u.updateCeiling()

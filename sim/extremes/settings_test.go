@@ -38,6 +38,8 @@ var expectedRefusals = map[string]string{
 	"log.retention.bytes": "fetch: 0 1", "retention.bytes": "fetch: 0 1",
 	"log.retention.ms": "fetch: 1", "retention.ms": "fetch: 0 1", "odradek.offsets.retention.ms": "offsets: 1",
 
+	"odradek.limit.groups.bytes": "commit: 1", "odradek.limit.transactional.ids.bytes": "transact: 1",
+
 	"offsets.topic.replication.factor": "commit: 32767",
 	"group.initial.rebalance.delay.ms": "join: 2147483647", "group.min.session.timeout.ms": "join: 2147483647",
 	"group.max.session.timeout.ms": "join: -2147483648 -1 0 1",
