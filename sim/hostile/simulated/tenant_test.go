@@ -23,13 +23,24 @@ func newTenantCluster(t *testing.T, seed uint64) *Cluster {
 	return c
 }
 
+// The peak of the heap includes what became garbage during a collection, so it differs from run to run. Each scene
+// therefore has its own cluster, and a limit of more than three times its usual peak.
 func TestATenantLeavesNoHarm(t *testing.T) {
-	report, err := hostile.RunTenant(newTenantCluster(t, 0), tenantOptions(0, 1, 8))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if report.Accepted < report.Refused {
-		t.Errorf("most requests of the tenant have failed: %v", report)
+	for name, scene := range map[string]struct {
+		number    int
+		maxMemory int64
+	}{"records": {1, 80 << 20}, "groups": {8, 160 << 20}} {
+		t.Run(name, func(t *testing.T) {
+			o := tenantOptions(0, scene.number)
+			o.MaxMemory = scene.maxMemory
+			report, err := hostile.RunTenant(newTenantCluster(t, 0), o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if report.Accepted < report.Refused {
+				t.Errorf("most requests of the tenant have failed: %v", report)
+			}
+		})
 	}
 }
 
@@ -41,7 +52,7 @@ func TestEachCheckOfTheSecondActFindsItsHarm(t *testing.T) {
 		"too-much-memory memory-remains work-remains": func(c *Cluster) {
 			var allocate func()
 			allocate = func() {
-				ballast = make([]byte, 90<<20)
+				ballast = make([]byte, 120<<20)
 				c.world.After(5*time.Second, allocate)
 			}
 			allocate()
