@@ -28,7 +28,7 @@ only cmd and kafkatest run on the real clock, network and disk:
 a node does not depend on what runs or checks it:
   files: ["**/node/**", "!$test"]
   deny: {odradek/sim, odradek/checker, odradek/models, odradek/faults, odradek/kafkatest, odradek/interop,
-         odradek/maelstrom, odradek/streams, odradek/bench, odradek/conformance}
+         odradek/maelstrom, odradek/streams, odradek/bench, odradek/conformance, odradek/torture, odradek/admin}
 
 a node reads records with a budget (record.Read):
   files: ["**/node/**", "!$test"]
@@ -134,12 +134,10 @@ commands are not libraries:
   files: ["$all", "!**/cmd/**"]
   deny: {odradek/cmd}
 
-both command lines use admin, so it knows the output and the connections of neither:
-  files: ["**/cmd/odradek/internal/admin/**"]
-  listMode: lax
-  deny: {odradek/cmd}
-  allow: [odradek/cmd/odradek/internal/admin$] # for its tests
+interop has only tests and their programs:
+  files: ["$all", "!**/interop/**"]
+  deny: {odradek/interop}
 
 the planner is a pure function:
-  files: ["**/cmd/odradek/internal/planner/**", "!$test"]
+  files: ["**/admin/planner/**", "!$test"]
   deny: {odradek/, github.com/}

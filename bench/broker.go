@@ -11,7 +11,7 @@ import (
 	"syscall"
 
 	"odradek/conformance"
-	"odradek/interop/local"
+	"odradek/torture/local"
 )
 
 // broker is a system under test: a single broker or a cluster.

@@ -13,9 +13,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"odradek/interop/local"
 	"odradek/node/env"
 	"odradek/node/host/objectstore"
+	"odradek/torture/local"
 )
 
 const parallelDownloads = 8

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"odradek/interop/local"
-	"odradek/interop/torture"
+	"odradek/torture"
+	"odradek/torture/local"
 )
 
 // chaosDuration returns how long faults are injected: ODRADEK_CHAOS, such as 10m, or 20 s by

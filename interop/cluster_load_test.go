@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/checker"
-	"odradek/interop/torture"
+	"odradek/torture"
 )
 
 // clusterLoad is a session of package torture in a test.

@@ -49,8 +49,6 @@
 //	                          sync_order_trace_test.go parses the trace
 //
 //	browser                   the report page in Chromium
-//	local                     runs nodes, and injects faults into them
-//	torture                   workloads, faults and a verdict for any cluster
 //	java, python, kafkajs     small client programs
 //
 // A client program reads its records from the test, and prints those that it has consumed:

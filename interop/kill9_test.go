@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"odradek/interop/torture"
+	"odradek/torture"
 )
 
 const (

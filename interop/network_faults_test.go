@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"odradek/interop/torture"
+	"odradek/torture"
 )
 
 // testNetwork has a network namespace for each node, connected by a bridge. Clients use the

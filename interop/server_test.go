@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/internal/ports"
-	"odradek/interop/local"
+	"odradek/torture/local"
 )
 
 const startTimeout = 20 * time.Second

@@ -14,7 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/interop/local"
+	"odradek/torture/local"
 )
 
 const tieredTopic = "tiered" // has one partition

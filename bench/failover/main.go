@@ -28,7 +28,7 @@ import (
 	"syscall"
 	"time"
 
-	"odradek/interop/local"
+	"odradek/torture/local"
 )
 
 // options holds the flags.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/node/wire"
 )
 

@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
+	"odradek/admin/scale"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/scale"
 )
 
 // addVoterCmd adds a controller to the voters of the metadata quorum (KIP-853). A controller that

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"os"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
+	"odradek/admin/planner"
+	"odradek/admin/scale"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/planner"
-	"odradek/cmd/odradek/internal/scale"
 )
 
 // balanceCmd evens out the replicas, bytes and leaders of the brokers, and then the disks of each.

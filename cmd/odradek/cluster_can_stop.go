@@ -6,8 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"odradek/admin"
+	"odradek/admin/scale"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/scale"
 )
 
 // canStopCmd checks whether the cluster keeps working without a node.
@@ -60,7 +61,7 @@ func (c *canStopCmd) check(ctx context.Context, cl *scale.Client) error {
 			}
 			return exitError{code: code}
 		}
-		if err := cluster.Sleep(ctx, canStopInterval); err != nil {
+		if err := admin.Sleep(ctx, canStopInterval); err != nil {
 			return err
 		}
 	}

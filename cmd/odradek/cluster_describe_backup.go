@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/node/meta"
 )
 

@@ -6,8 +6,8 @@ import (
 	"os"
 	"slices"
 
-	"odradek/cmd/odradek/internal/admin"
-	"odradek/cmd/odradek/internal/scale"
+	"odradek/admin"
+	"odradek/admin/scale"
 )
 
 // drainCmd cordons brokers, and moves all their replicas to others.

@@ -13,11 +13,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
+	"odradek/admin/planner"
+	"odradek/admin/scale"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/cmd/odradek/internal/planner"
-	"odradek/cmd/odradek/internal/scale"
 )
 
 // moveFlags are the flags of the commands that move replicas. docs/scaling.md is their guide.

@@ -3,8 +3,8 @@ package main
 import (
 	"context"
 
+	"odradek/admin/scale"
 	"odradek/cmd/odradek/internal/cluster"
-	"odradek/cmd/odradek/internal/scale"
 )
 
 // removeCmd ends the membership of a node, as a voter and as a broker.

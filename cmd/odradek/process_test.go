@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"odradek/internal/ports"
-	"odradek/interop/local"
+	"odradek/torture/local"
 )
 
 // runAsMainEnv is an environment variable that makes the test binary run the command.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/transcript"
@@ -153,7 +153,7 @@ func (s *toolSession) awaitMetadata() {
 	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
 	defer cancel()
 	for len(s.nodes) > 0 && !s.hasMetadata(ctx) {
-		requireNoError(s.t, cluster.Sleep(ctx, 2*time.Millisecond))
+		requireNoError(s.t, admin.Sleep(ctx, 2*time.Millisecond))
 	}
 }
 

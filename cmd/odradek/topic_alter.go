@@ -5,8 +5,8 @@ import (
 	"errors"
 	"os"
 
-	"odradek/cmd/odradek/internal/admin"
-	"odradek/cmd/odradek/internal/scale"
+	"odradek/admin"
+	"odradek/admin/scale"
 )
 
 // topicAlterCmd changes the replication factor of a topic.

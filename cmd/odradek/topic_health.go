@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/console"
 )
 

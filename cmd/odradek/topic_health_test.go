@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 func TestBothCommandLinesCountOnlyMissingReplicasAsUnderReplicated(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/interop/torture"
+	"odradek/torture"
 )
 
 // tortureCmd tests a real cluster: torture_local.go starts one, and torture_results.go writes the files.

@@ -17,8 +17,8 @@ import (
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/conformance"
-	"odradek/interop/local"
-	"odradek/interop/torture"
+	"odradek/torture"
+	"odradek/torture/local"
 )
 
 // runLocal tests a cluster in a temporary directory, which it keeps if the run is invalid or fails.

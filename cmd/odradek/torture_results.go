@@ -11,8 +11,8 @@ import (
 
 	"odradek/checker/report"
 	"odradek/cmd/odradek/internal/console"
-	"odradek/interop/torture"
 	"odradek/sim/sweep"
+	"odradek/torture"
 )
 
 // tortureDetails are the fields of a sweep.Result that only the torture command writes.

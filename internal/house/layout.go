@@ -11,13 +11,13 @@ var packageRoots = []string{
 	"node/machine", "node/metrics", "node/local", "node/logdir", "node/message", "node/controller", "node/replicas",
 	"node/coordinator", "node/group", "node/txn", "node/access", "node/config", "node/broker", "node/host",
 	"faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla", "deploy",
-	"bench", "conformance", "internal", "mutants",
+	"bench", "conformance", "internal", "mutants", "admin", "torture",
 }
 
 // allRoots are the directories at the top of the repository that contain packages.
 var allRoots = []string{
 	"cmd", "node", "faults", "sim", "models", "checker", "kafkatest", "interop", "maelstrom", "streams", "tla",
-	"deploy", "bench", "conformance", "internal", "mutants",
+	"deploy", "bench", "conformance", "internal", "mutants", "admin", "torture",
 }
 
 // inKnownPackage reports packages outside of packageRoots.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"odradek/interop/local"
 	"odradek/streams"
+	"odradek/torture/local"
 )
 
 var (

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"odradek/internal/ports"
-	"odradek/interop/local"
 	"odradek/sim/hostile"
+	"odradek/torture/local"
 )
 
 // password is that of all users.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"odradek/interop/local"
 	"odradek/sim/hostile"
+	"odradek/torture/local"
 )
 
 // Now implements hostile.MeteredCluster.

@@ -22,7 +22,7 @@ import (
 	"time"
 
 	"odradek/conformance"
-	"odradek/interop/local"
+	"odradek/torture/local"
 )
 
 var (

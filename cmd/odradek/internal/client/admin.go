@@ -14,8 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/admin"
-	"odradek/cmd/odradek/internal/cluster"
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 
@@ -66,7 +65,7 @@ func (a *Admin) findActiveController() error {
 			a.controller, err = a.dialNode(quorum.Brokers[i])
 			return err
 		}
-		if err := cluster.Sleep(ctx, retryInterval); err != nil {
+		if err := admin.Sleep(ctx, retryInterval); err != nil {
 			return java.Convert(err)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/node/host/security"
@@ -77,7 +78,7 @@ func (c *Config) awaitBootstrap(ctx context.Context, cl *kgo.Client) (_ *kgo.Bro
 		if c.NoWait {
 			return nil, err
 		}
-		if err := cluster.Sleep(ctx, retryInterval); err != nil {
+		if err := admin.Sleep(ctx, retryInterval); err != nil {
 			return nil, java.Convert(err)
 		}
 	}
@@ -111,7 +112,7 @@ const retryInterval = 100 * time.Millisecond
 // Retry repeats an attempt while it returns the transient error and ctx is not done. It returns the last result.
 func Retry(ctx context.Context, transient error, attempt func() error) error {
 	for {
-		if err := attempt(); !errors.Is(err, transient) || cluster.Sleep(ctx, retryInterval) != nil {
+		if err := attempt(); !errors.Is(err, transient) || admin.Sleep(ctx, retryInterval) != nil {
 			return err
 		}
 	}
@@ -127,7 +128,7 @@ func Await[T any](a *Admin, operation func(context.Context) (T, error)) (T, erro
 	for ctx := a.Context(); ; {
 		result, err := operation(ctx)
 		if !slices.ContainsFunc(transient, func(code error) bool { return errors.Is(err, code) }) ||
-			cluster.Sleep(ctx, retryInterval) != nil {
+			admin.Sleep(ctx, retryInterval) != nil {
 			return result, err
 		}
 	}

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"context"
 	"net"
 	"strings"
 	"testing"
@@ -43,14 +42,6 @@ func TestAHostWithoutPortHasKafkas(t *testing.T) {
 		if got := withDefaultPort(in); got != want {
 			t.Errorf("%q becomes %q", in, got)
 		}
-	}
-}
-
-func TestAPauseEndsWithItsContext(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if Sleep(ctx, time.Hour) == nil {
-		t.Error("it lasted")
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/admin"
 )
 
 // Topic is a topic with the addresses of its partition leaders.
@@ -33,21 +35,9 @@ func FindTopic(ctx context.Context, cl *kgo.Client, name string, create bool) (*
 		if !retriable || time.Since(start) > createTimeout {
 			return t, err
 		}
-		if err := Sleep(ctx, retryBackoff); err != nil {
+		if err := admin.Sleep(ctx, retryBackoff); err != nil {
 			return nil, fmt.Errorf("topic %s: %w", name, err)
 		}
-	}
-}
-
-// Sleep waits for a duration. It returns the error of ctx if that is done earlier.
-func Sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 // noValue stands for a missing value in tables.

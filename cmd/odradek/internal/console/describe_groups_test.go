@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 func TestAGroupIsShownAsKafkaShowsIt(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 // DescribeTopic prints a topic and its partitions in the format of kafka-topics --describe.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 // The tables of kafka-transactions. The first row of each has the titles.

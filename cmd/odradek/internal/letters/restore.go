@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/cluster"
 )
 
@@ -83,7 +84,7 @@ func (r *Restorer) fetch(ctx context.Context, p Position) ([]*kgo.Record, error)
 		isLate := (err == nil && len(got.RecordBatches) == 0 && p.Offset < got.HighWatermark) ||
 			(kerr.IsRetriable(err) && !errors.Is(err, kerr.UnknownTopicOrPartition))
 		if isLate && ctx.Err() == nil {
-			_ = cluster.Sleep(ctx, 100*time.Millisecond) // the next fetch notices the end of ctx
+			_ = admin.Sleep(ctx, 100*time.Millisecond) // the next fetch notices the end of ctx
 			continue
 		}
 		if isLate || err != nil {

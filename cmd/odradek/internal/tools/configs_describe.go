@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/node/meta"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/cmd/odradek/internal/java"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/client"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"

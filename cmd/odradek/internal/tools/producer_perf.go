@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/client"
-	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/options"
 )
 
@@ -147,7 +147,7 @@ func (l rateLimiter) wait(ctx context.Context, index int64) bool {
 	if l.perSecond >= 0 && index > 0 {
 		d := time.Duration(min(float64(index)/l.perSecond, math.MaxInt32)*float64(time.Second)) - time.Since(l.start)
 		if d > 0 {
-			return cluster.Sleep(ctx, d) == nil
+			return admin.Sleep(ctx, d) == nil
 		}
 	}
 	return ctx.Err() == nil

@@ -1,7 +1,7 @@
 package tools
 
 import (
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/java"
 )
 

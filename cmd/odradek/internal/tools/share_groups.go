@@ -3,7 +3,7 @@ package tools
 import (
 	"cmp"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/cmd/odradek/internal/java"
 	"odradek/cmd/odradek/internal/options"

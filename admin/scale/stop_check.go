@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 	"odradek/node/meta"
 )
 

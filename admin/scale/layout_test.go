@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 // newLayout returns the running brokers 1 to 4, and one partition whose leader is the first of the ISR.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"odradek/cmd/odradek/internal/admin"
-	"odradek/cmd/odradek/internal/planner"
+	"odradek/admin"
+	"odradek/admin/planner"
 )
 
 // mover starts the moves of a plan, a few at a time, and follows them to their end.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"odradek/cmd/odradek/internal/admin"
-	"odradek/cmd/odradek/internal/planner"
+	"odradek/admin"
+	"odradek/admin/planner"
 )
 
 // DiskPlan evens out the log directories of each broker that has several, and empties cordoned ones.

@@ -3,7 +3,7 @@
 # example, and has not been run against Kubernetes.
 #
 #   NAMESPACE=kafka odradek torture -b odradek:9092 \
-#       --nemesis interop/torture/nemesis/kubernetes.sh --faults kill,stop,isolate
+#       --nemesis torture/nemesis/kubernetes.sh --faults kill,stop,isolate
 #
 # The StatefulSet replaces a deleted pod at once, so kill and stop do not last until they are healed.
 # isolate needs a network plugin that applies a NetworkPolicy to open connections, and has no effect

@@ -11,8 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/admin"
-	"odradek/cmd/odradek/internal/cluster"
+	"odradek/admin"
 )
 
 // Client changes a cluster. It is not safe for concurrent use.
@@ -44,7 +43,7 @@ func (c *Client) retry(ctx context.Context, attempt func(context.Context) error)
 		if !isTransient(err) || time.Since(start) >= 2*c.timeout {
 			return err
 		}
-		if err := cluster.Sleep(ctx, retryPause); err != nil {
+		if err := admin.Sleep(ctx, retryPause); err != nil {
 			return err
 		}
 	}
@@ -70,7 +69,7 @@ func (c *Client) await(ctx context.Context, holds func(context.Context) bool) bo
 	ctx, cancel := context.WithTimeout(ctx, c.lagTimeout)
 	defer cancel()
 	for !holds(ctx) {
-		if cluster.Sleep(ctx, retryPause) != nil {
+		if admin.Sleep(ctx, retryPause) != nil {
 			return false
 		}
 	}

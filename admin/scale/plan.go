@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"odradek/cmd/odradek/internal/admin"
-	"odradek/cmd/odradek/internal/planner"
+	"odradek/admin"
+	"odradek/admin/planner"
 )
 
 // Goal is what a plan achieves.

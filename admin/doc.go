@@ -20,6 +20,8 @@
 //	topic*.go         partitions and their health: the one definition of "under-replicated"
 //	transaction*.go   lists transactions, and finds and aborts those that hang (KIP-664)
 //
+// Package scale below it adds and removes brokers, and package planner chooses the moves for that.
+//
 // A function that sends to a single node takes a kmsg.Requestor, so that the caller can choose the node.
 // Errors of the protocol wrap a *kerr.Error.
 package admin

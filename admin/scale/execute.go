@@ -11,8 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/cmd/odradek/internal/admin"
-	"odradek/cmd/odradek/internal/cluster"
+	"odradek/admin"
 )
 
 // Options say how a plan is executed.
@@ -83,7 +82,7 @@ func (c *Client) runMover(ctx context.Context, m stepper, o Options) error {
 		if m.unfinished() < before {
 			pause = minStepPause
 		}
-		if err := cluster.Sleep(ctx, pause); err != nil {
+		if err := admin.Sleep(ctx, pause); err != nil {
 			return err
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 // Layout is the brokers and partitions of a cluster at one time.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 // startWithCordonedDisk returns a broker whose second disk has replicas and is cordoned, and the plans from before and

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/cmd/odradek/internal/admin"
+	"odradek/admin"
 )
 
 // diskRate is the setting that limits the moves between the log directories of a broker.

@@ -3,7 +3,7 @@
 # deploy/monitoring/compose.yaml. It is an example, and has not been run against Docker.
 #
 #   COMPOSE_FILE=deploy/monitoring/compose.yaml odradek torture -b localhost:9092,localhost:9093 \
-#       --nemesis interop/torture/nemesis/compose.sh --faults kill,stop,pause,isolate
+#       --nemesis torture/nemesis/compose.sh --faults kill,stop,pause,isolate
 set -eu
 
 service=${SERVICE_PREFIX:-node-}$2

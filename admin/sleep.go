@@ -1,0 +1,18 @@
+package admin
+
+import (
+	"context"
+	"time"
+)
+
+// Sleep waits for a duration. It returns the error of ctx if that is done earlier.
+func Sleep(ctx context.Context, d time.Duration) error {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
