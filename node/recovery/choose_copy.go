@@ -81,6 +81,13 @@ func (c source) contradictions(surveys []*Survey) (n int) {
 	return n
 }
 
+// isContradicted reports whether a broker or the store has other committed records than a source. They would refuse
+// voters that go on with it.
+func (d *decision) isContradicted(c source) bool {
+	return c.contradictions(d.surveys) > 0 ||
+		(d.Store != nil && errors.Is(c.History.Check(d.Store.Head.Owner), quorum.ErrDivergedLog))
+}
+
 // committed returns the longest history that the node knows to be committed. All records of an observer are.
 func (s *Survey) committed() *quorum.History {
 	c := s.current()
@@ -106,7 +113,8 @@ func (c source) hasIntactQuorum(surveys []*Survey) bool {
 			continue // the node knows that its log was replaced by an old copy
 		}
 		intact++
-		hasRecords = hasRecords || (own.Epoch == c.Epoch && own.End == c.End)
+		// Restored voters use the numbers of epochs again, so an equal end is not enough.
+		hasRecords = hasRecords || (own.Epoch == c.Epoch && own.End == c.End && own.History.Compare(&c.History) == nil)
 	}
 	return hasRecords && intact > len(c.Voters)/2
 }

@@ -125,7 +125,9 @@ func Decide(r Request) (*Plan, error) {
 		return nil, err
 	}
 	switch {
-	case r.Force || d.isStale || d.plan.ReplayedEnd > chosen.End || !chosen.hasIntactQuorum(d.surveys):
+	case r.Force || d.isStale || d.plan.ReplayedEnd > chosen.End:
+		return &d.plan, nil
+	case d.isContradicted(chosen) || !chosen.hasIntactQuorum(d.surveys):
 		return &d.plan, nil
 	case isUnused:
 		return nil, ErrRecovered

@@ -17,6 +17,7 @@ import (
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
+	"odradek/node/tier/bucket"
 	"odradek/node/storage/epochs"
 )
 
@@ -209,6 +210,37 @@ func TestMistakesAreRefused(t *testing.T) {
 	r = requestOf(intact(1), intact(2))
 	r.Force, r.Own.History = false, copyOf(2, 20).History
 	decide(t, r) // so does the history of one of them
+}
+
+func TestRestoredVotersThatHaveRepeatedAnEpochAreNotIntact(t *testing.T) {
+	electedAs := func(checksum uint32) Copy {
+		c := copyOf(2, 20)
+		c.History.Epochs[0].Checksum = checksum
+		return c
+	}
+	voter := func(node int32) *Survey {
+		s := surveyOf(node, electedAs(1))
+		s.LogDirs = nil
+		return s
+	}
+	broker := func(node int32, c Copy) *Survey { return surveyOf(node, c, ordersLog(5, 10)) }
+	store := &Store{Image: meta.NewImage(), Head: &bucket.Head{ClusterID: "c"}}
+	lost := electedAs(2)
+	store.Head.Owner = lost.History.Position()
+	for name, c := range map[string]struct {
+		brokers []*Survey
+		store   *Store
+	}{
+		"all brokers": {brokers: []*Survey{broker(4, lost)}},
+		"one broker":  {brokers: []*Survey{broker(4, electedAs(1)), broker(5, electedAs(1)), broker(6, lost)}},
+		"the store":   {brokers: []*Survey{broker(4, electedAs(1))}, store: store},
+	} {
+		r := requestOf(append([]*Survey{voter(1), voter(2)}, c.brokers...)...)
+		r.Force, r.Store = false, c.store
+		if _, err := Decide(r); err != nil {
+			t.Errorf("with the lost epoch on %s: %v", name, err)
+		}
+	}
 }
 
 func TestCountersJumpBeyondAllSurveysInAnyOrder(t *testing.T) {
