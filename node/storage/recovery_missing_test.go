@@ -234,6 +234,19 @@ func TestTheManifestKnowsTheStartWhereTheRecoveryPointIsMissing(t *testing.T) {
 	}
 }
 
+// Retention has deleted the oldest segment, and the node has crashed before the manifest said so.
+func TestAnOldManifestAndAMissingRecoveryPointCostNoLaterSegment(t *testing.T) {
+	p := newSegmentedLog(t, false)
+	p.remove(t, p.segmentFiles()[0], checkpoint.PointFile)
+	listed := p.model.batches[0].NextOffset()
+	p.options.Expected = manifest.ExpectedLog{TopicID: p.options.TopicID, Start: listed, End: listed}
+	report, err := p.openOnce()
+	must(t, err)
+	if p.log.End() != p.model.end() {
+		t.Errorf("the log ends at %d and not at %d, report %v", p.log.End(), p.model.end(), report)
+	}
+}
+
 // Regression, seed 386 of the files campaign: after a power cut a follower deleted committed records,
 // because its leader's directory was an older copy.
 func TestRecordsInTheManifestAreCommitted(t *testing.T) {

@@ -149,10 +149,11 @@ func (a applier) rewritePoint(content []byte) error {
 	})
 }
 
-// startAsListed puts the recovery point at the segment in which the log starts according to the manifest.
+// startAsListed puts the recovery point at the segment in which the log starts according to the manifest, or at the
+// first one if that is missing. The manifest may be a second old, and not know of later records and deletions.
 func (a applier) startAsListed() {
 	start := a.Expected.Start
-	*a.Point = checkpoint.Point{Offset: start, Start: start}
+	*a.Point = checkpoint.Point{Offset: a.Segments.First().Base, Start: start}
 	if s := a.Segments.Before(start + 1); s != nil {
 		a.Point.Offset = s.Base
 	}
