@@ -26,6 +26,9 @@ type Time struct {
 
 	// Uncertainty is by how many ms Wall may be ahead of the true time. The world passes 0; package machine sets it.
 	Uncertainty int64
+	// MayBeBehind is set, by package machine, until the node has read enough other clocks after its start. Work in the
+	// background stores no time by which something expires then.
+	MayBeBehind bool
 }
 
 // Earliest returns a time that is not in the future, in ms since the Unix epoch. It decides whether something is

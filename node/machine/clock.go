@@ -32,6 +32,7 @@ const UnknownOffset = math.MinInt64 / 2
 // ClusterTime is the range of offsets in which the true time lies. The zero value trusts the system clock.
 type ClusterTime struct {
 	IsSet            bool
+	MayBeBehind      bool // see env.Time
 	Earliest, Latest int64
 }
 
@@ -53,7 +54,7 @@ func (c ClusterTime) correct(system env.Time) env.Time {
 	if !ClocksAgree(own, c.Earliest) {
 		earliest = max(mono+c.Earliest-ClockTolerance, 0)
 	}
-	now.Uncertainty = max(now.Wall-earliest, 0)
+	now.Uncertainty, now.MayBeBehind = max(now.Wall-earliest, 0), c.MayBeBehind
 	return now
 }
 

@@ -146,7 +146,7 @@ func (c *cleaner) scheduleNext() {
 // dueReplicas returns the replicas that may have something to compact, the dirtiest first. But those that
 // were skipped come before them, and topics whose long cleanings had their turn come last.
 func (c *cleaner) dueReplicas() (due []*Replica) {
-	if !c.enabled {
+	if !c.enabled || c.shard.Now.MayBeBehind { // a cleaning stores delete horizons
 		return nil
 	}
 	now, ratios := c.shard.Now, map[*Replica]float64{}

@@ -136,7 +136,9 @@ func (r *Retention) firstTime() int64 {
 
 // noteTimes gives an age to records whose timestamps do not tell it.
 func (r *Retention) noteTimes(t *env.Task) error {
-	isDue := func() bool { return r.jobs.checkAppendable() == nil && r.times.isMissing(t.Now().Wall) }
+	isDue := func() bool {
+		return r.jobs.checkAppendable() == nil && !t.Now().MayBeBehind && r.times.isMissing(t.Now().Wall)
+	}
 	if !isDue() {
 		return nil
 	}

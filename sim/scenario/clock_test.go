@@ -202,3 +202,38 @@ func TestABrokerThatStartsWaitsForTheClocksOfOtherBrokers(t *testing.T) {
 		t.Errorf("the committed offset is %d", got)
 	}
 }
+
+// The broker and the only voter are behind, as above. A delete horizon from that time would have passed at once.
+func TestABrokerThatStartsSetsNoDeleteHorizonBeforeItHasReadTheClocks(t *testing.T) {
+	const broker, controller = 0, 4
+	g := newGroupClusterWith(t, 4, 1, config.Setting{Key: "log.cleanup.policy", Value: "compact"},
+		config.Setting{Key: "log.cleaner.backoff.ms", Value: "1000"}, config.Setting{Key: "log.roll.ms", Value: "1"})
+	start := g.w.WallClock()
+	for range 2 { // the second one closes the segment
+		b := record.NewBuilder(nil)
+		b.Append(record.Record{Timestamp: g.w.WallClock(), Key: []byte("deleted")})
+		batch, err := b.Build()
+		if err != nil {
+			t.Fatal(err)
+		}
+		g.atSomeNode(produceRequest(batch), func(resp kmsg.Response) bool {
+			return resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode == 0
+		})
+		g.runFor(100 * time.Millisecond)
+	}
+	g.w.Nodes()[broker].Stop()
+	g.runFor(3 * time.Second)
+	g.shiftClock(controller, -eightDays)
+	g.shiftClock(broker, -eightDays)
+	for node := broker + 1; node < controller; node++ {
+		from, until := g.w.Now(), g.w.Now()+6*time.Second
+		g.w.ScheduleFaults(faults.Plan{{Kind: faults.Block, On: node, To: broker, At: from, Until: until}})
+	}
+	g.w.Nodes()[broker].Start()
+	g.runFor(15 * time.Second)
+	data, _ := g.w.Nodes()[broker].Disk().Cached("/data/t-0/00000000000000000000.log")
+	b := record.Batch(data)
+	if len(b) == 0 || !b.HasDeleteHorizon() || b.BaseTimestamp() < start {
+		t.Errorf("the tombstone is removed, or has no delete horizon after its time: %x", data)
+	}
+}

@@ -171,6 +171,8 @@ func (k *Check) count(isComplete bool) {
 	}
 	k.round = nil
 	k.rounds++
+	isFirst := !k.wasCompared && (r.mayStoreTimes() || k.rounds >= maxFirstRounds)
+	k.wasCompared = k.wasCompared || isFirst
 	k.publish()
 	k.report(r)
 	if k.vote.isConfirmed() {
@@ -178,16 +180,17 @@ func (k *Check) count(isComplete bool) {
 	} else {
 		k.node.SetTimer(k, retryInterval)
 	}
-	if !k.wasCompared && (r.mayStoreTimes() || k.rounds >= maxFirstRounds) {
-		k.wasCompared = true
+	if isFirst {
 		k.onCompared()
 	}
 }
 
 // publish passes the time to all machines.
 func (k *Check) publish() {
-	k.vote.time.Receive(k.node.Machine, machine.ControllerIndex)
-	k.node.Broadcast(k.vote.time)
+	current := k.vote.time
+	current.MayBeBehind = !k.wasCompared
+	current.Receive(k.node.Machine, machine.ControllerIndex)
+	k.node.Broadcast(current)
 }
 
 // report logs changes of the result.
