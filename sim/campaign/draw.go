@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -92,6 +93,9 @@ func (c Campaign) Draw(seed uint64, forced Forced) Params {
 		k.Cluster.MaxFetchWait, k.Cluster.IdleTimeout = 500*time.Millisecond, 0
 	}
 	k.drawKnobs(seed)
+	if k.Workload.Tiered.Damages > 0 {
+		k.Knobs.AuditPeriod = cmp.Or(k.Knobs.AuditPeriod, time.Second)
+	}
 	k.fitToDisaster()
 	if c == BitRot && k.Workload.HasGroups() { // their clients wait for the repair of a damaged batch
 		k.Cluster.ScrubInterval = 100 * time.Millisecond

@@ -2,13 +2,17 @@ package campaign
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/meta"
 	"odradek/node/recovery"
+	"odradek/node/tier"
+	"odradek/sim/workload/tiered"
 	"odradek/sim/world"
 )
 
@@ -35,6 +39,9 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 			req.Brokers = append(req.Brokers, int32(id+1))
 		}
 	}
+	if k.Workload.Tiered.Damages > 0 {
+		damageBackup(w)
+	}
 	var plan *recovery.Plan
 	var image *meta.Image
 	r := &Recovery{Operator: o, Params: k, chosen: w.Nodes()[world.OneOf(w.Rand, k.Cluster.Voters()...)]}
@@ -43,10 +50,11 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 		if req.Brokers != nil && b.IsBroker() && !slices.Contains(req.Brokers, b.NodeID) {
 			req.Brokers = append(req.Brokers, b.NodeID) // the command requires it
 		}
-		plan, err = restoreNode(t, w, req)
+		plan, err = o.restoreNode(t, req)
 		return err
 	}, func() {
 		image = meta.ImageFromSnapshot(plan.ClusterID, plan.Log.Offset, plan.Records)
+		w.Store.PutBack() // or else consumers would stop at a gap in the middle of a log
 		if w.OnRestore != nil {
 			w.OnRestore(image)
 		}
@@ -69,16 +77,27 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 	return image, nil
 }
 
-// restoreNode is the command with --from URL.
-func restoreNode(t *env.Task, w *world.World, req recovery.Request) (plan *recovery.Plan, err error) {
+// damageBackup damages some objects that the newest checkpoint names, and at times that checkpoint.
+func damageBackup(w *world.World) {
+	head := tiered.Head(w.Store)
+	if head == nil {
+		return
+	}
+	for range w.Rand.IntN(3) {
+		tiered.DamageOne(w, tiered.ImageOf(w.Store, head.Checkpoint))
+	}
+	if w.Rand.IntN(3) == 0 {
+		tiered.DamageCheckpoint(w.Store, head.Checkpoint)
+	}
+}
+
+// restoreNode is the command with --from URL. If objects are damaged, the operator follows the advice of its errors.
+func (o *Operator) restoreNode(t *env.Task, req recovery.Request) (plan *recovery.Plan, err error) {
 	req.Own, err = recovery.Read(t, req.Config)
 	if err != nil {
 		return nil, err
 	}
-	req.Store, err = recovery.ReadStore(t, req.Config)
-	if err == nil && req.Store != nil && w.Rand.IntN(3) == 0 { // --as-of
-		req.Store, err = recovery.ReadStoreAsOf(t, req.Config, world.OneOf(w.Rand, req.Store.Head.All()...).Time)
-	}
+	req.Store, err = o.readStore(t, req.Config)
 	if err == nil {
 		err = req.Store.Verify(t, req.Config)
 	}
@@ -86,10 +105,60 @@ func restoreNode(t *env.Task, w *world.World, req recovery.Request) (plan *recov
 		return nil, err
 	}
 	plan, err = recovery.Decide(req)
+	if err != nil && strings.Contains(err.Error(), "--allow-missing") {
+		req.AllowsMissing, o.w.NothingDeleted = true, false
+		plan, err = recovery.Decide(req)
+	}
 	if err != nil {
 		return nil, err
 	}
+	o.checkMissing(req, plan)
 	t.Out().Logf(env.Info, "%v", plan)
-	_, err = recovery.Apply(t, req.Config, plan, w.Rand)
+	_, err = recovery.Apply(t, req.Config, plan, o.w.Rand)
 	return plan, err
+}
+
+// readStore reads the newest checkpoint, or at times an earlier one.
+func (o *Operator) readStore(t *env.Task, b *config.Broker) (*recovery.Store, error) {
+	w, asOf := o.w, int64(math.MaxInt64)
+	if head := tiered.Head(w.Store); head != nil && w.Rand.IntN(3) == 0 {
+		asOf = world.OneOf(w.Rand, head.All()...).Time
+	}
+	store, err := recovery.ReadStoreAsOf(t, b, asOf)
+	if !tier.IsDamage(err) {
+		return store, err
+	}
+	_, offered, _ := strings.Cut(err.Error(), "--as-of ")
+	at, malformed := time.Parse(time.RFC3339, offered)
+	if malformed != nil { // there is no intact checkpoint
+		w.Store.PutBack()
+		return nil, err
+	}
+	return recovery.ReadStoreAsOf(t, b, at.UnixMilli())
+}
+
+// checkMissing reports an error unless a plan lists exactly the records that the store lacks. The command does not read
+// the segments of tiered topics (docs/backup.md).
+func (o *Operator) checkMissing(req recovery.Request, plan *recovery.Plan) {
+	var listed, lost []meta.RemoteDamage
+	for _, p := range plan.Partitions {
+		listed = append(listed, p.Missing...)
+	}
+	store := o.w.Store
+	for _, object := range tiered.Objects(store, req.Store.Image) {
+		if !store.IsDamaged(object.Key) {
+			continue
+		}
+		lost = append(lost, object.Offsets)
+		isNoticed := object.Kind() == meta.Backup || !object.NeedsReading(store)
+		if isNoticed && !(req.AllowsMissing && tiered.Covers(listed, object.Offsets)) {
+			o.clients.ReportError("false-restore: %s is damaged, but the restore goes on and lists %+v",
+				object.Key, listed)
+		}
+	}
+	for _, d := range listed {
+		if !tiered.Covers(store.EverDamaged, d) {
+			o.clients.ReportError("false-damage: the restore gives up %+v, but the store lacks only %+v", d, lost)
+		}
+	}
 }

@@ -23,6 +23,7 @@ const (
 	Uploads         = "records uploaded"
 	LocalDeletions  = "uploaded records deleted locally"
 	RemoteDeletions = "object deleted"
+	NoticedDamage   = "damaged object noticed"
 	Restores        = "cluster restored"
 )
 

@@ -10,6 +10,7 @@ import (
 	"odradek/node/tier"
 	"odradek/node/tier/bucket"
 	"odradek/sim/exemption"
+	"odradek/sim/workload/tiered"
 	"odradek/sim/world"
 )
 
@@ -17,11 +18,14 @@ import (
 //
 //   - The objects that the newest metadata or any checkpoint of the head name exist, and have the committed batches.
 //   - A replica of a tiered topic deletes only what the checkpoint has, or what is deleted in both tiers.
+//   - The head lists only damage that has happened, and keeps its checkpoints long enough (tiers_history.go).
 
 // storeView is what the Checker knows about the object store.
 type storeView struct {
 	checkpoints []checkpointView               // that the head lists, the oldest first
 	seen        map[string][]meta.RemoteObject // the objects that were checked, by key, with the entries of pages
+
+	hasLostCheckpoint bool // one was damaged at rest, so the history may have a gap
 }
 
 // checkpointView is a checkpoint with its metadata.
@@ -57,7 +61,8 @@ func (x *Checker) checkRemote(n *world.Node, p *partitionState, l *meta.RemoteLo
 	v.newest = *l
 	if l.Kind == meta.Tiered {
 		v.deletable = max(v.deletable, l.Start)
-		if x.w.NothingDeleted && l.Start > 0 && !v.wasLocal && !p.mayLoseCommitted {
+		keepsAll := x.w.NothingDeleted && !strings.HasPrefix(p.name, tiered.AgedTopic)
+		if keepsAll && l.Start > 0 && !v.wasLocal && !p.mayLoseCommitted {
 			return p.violation("log-start-moved", "the remote log begins at %d, but no records were deleted", l.Start)
 		}
 	}
@@ -74,7 +79,7 @@ func (x *Checker) checkRemote(n *world.Node, p *partitionState, l *meta.RemoteLo
 // checkObject checks that an object exists. If it is new, it checks its content, and the objects that it lists.
 func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteObject) error {
 	key := tier.KeyOf(p.metaKey(), o)
-	data, exists := x.w.Store.Object(key)
+	data, exists := x.w.Store.Intact(key)
 	if !exists {
 		return p.violation("object-missing", "the metadata name %s", key)
 	}
@@ -175,10 +180,15 @@ func (x *Checker) checkHead(data []byte) error {
 	if err != nil {
 		return fmt.Errorf("object-damaged: %w", err)
 	}
-	if len(head.Damage) > 0 {
-		return fmt.Errorf("false-damage: the head lists %+v", head.Damage[0])
+	for _, d := range head.Damage {
+		if !tiered.Covers(x.w.Store.EverDamaged, d) {
+			return fmt.Errorf("false-damage: the head lists %+v", d)
+		}
 	}
+	x.count(NoticedDamage, len(head.Damage) > 0)
 	old := x.store.checkpoints
+	isDamaged := func(c checkpointView) bool { return x.w.Store.IsDamaged(c.Key) }
+	x.store.hasLostCheckpoint = x.store.hasLostCheckpoint || slices.ContainsFunc(old, isDamaged)
 	if len(old) > 0 && head.Version < old[len(old)-1].Version {
 		return fmt.Errorf("checkpoint-went-back: from version %d to %d", old[len(old)-1].Version, head.Version)
 	}
@@ -188,7 +198,7 @@ func (x *Checker) checkHead(data []byte) error {
 		if at := slices.IndexFunc(old, func(v checkpointView) bool { return v.Key == c.Key }); at >= 0 {
 			view.image = old[at].image
 		} else {
-			data, _ = x.w.Store.Object(c.Key)
+			data, _ = x.w.Store.Intact(c.Key)
 			view.image, err = c.Decode(data, func() error { return nil })
 		}
 		if err != nil {
@@ -202,7 +212,7 @@ func (x *Checker) checkHead(data []byte) error {
 			p.remote.deletable = max(p.remote.deletable, t.RemoteLog(p.index).End())
 		}
 	}
-	return nil
+	return x.checkHistory(old)
 }
 
 // checkLocalStart checks the start of a replica whose topic has always been tiered.

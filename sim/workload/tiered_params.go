@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -24,6 +25,42 @@ type TieredParams struct {
 	Outages    int  // the same
 	Switches   bool // there is a switchedTopic
 	Restores   bool // the cluster is destroyed at the end, and restored from what the store had at some time
+
+	Damages int       `json:",omitzero"` // how many objects are damaged at rest, if no node loses storage
+	Ages    AgeParams `json:",omitzero"`
+}
+
+// AgeParams are the limits of a further tiered topic, which has timestamps of every kind.
+type AgeParams struct {
+	IsUsed       bool
+	Total, Local RetentionLimits // a field of Local that is 0 has the value in Total
+}
+
+// RetentionLimits are the limits of a tier. 0 means that there is none.
+type RetentionLimits struct {
+	Time  time.Duration
+	Bytes int64
+}
+
+// Allows reports whether a record may be deleted that has an age in ms, and after which so many bytes follow.
+func (k RetentionLimits) Allows(age, laterBytes int64) bool {
+	return (k.Time > 0 && age >= k.Time.Milliseconds()) || (k.Bytes > 0 && laterBytes >= k.Bytes)
+}
+
+// OnDisks returns the limits of the local tier.
+func (k AgeParams) OnDisks() RetentionLimits {
+	return RetentionLimits{cmp.Or(k.Local.Time, k.Total.Time), cmp.Or(k.Local.Bytes, k.Total.Bytes)}
+}
+
+// Configs returns the configs of the topic: names and values in turn.
+func (k AgeParams) Configs() []string {
+	return []string{
+		"remote.storage.enable", "true",
+		"retention.ms", fmt.Sprint(cmp.Or(k.Total.Time.Milliseconds(), -1)),
+		"retention.bytes", fmt.Sprint(cmp.Or(k.Total.Bytes, -1)),
+		"local.retention.ms", fmt.Sprint(cmp.Or(k.Local.Time.Milliseconds(), -2)),
+		"local.retention.bytes", fmt.Sprint(cmp.Or(k.Local.Bytes, -2)),
+	}
 }
 
 const storeTimeout = 300 * time.Millisecond
@@ -57,6 +94,8 @@ func (TieredParams) define() definition {
 				func(k *Params) { k.Tiered.BytesPerSecond = 0 },
 				func(k *Params) { k.Tiered.Switches = false },
 				func(k *Params) { k.Tiered.Restores = false },
+				func(k *Params) { k.Tiered.Damages = 0 },
+				func(k *Params) { k.Tiered.Ages = AgeParams{} },
 			}
 		},
 	}
@@ -79,6 +118,14 @@ func drawTiered(k *Params, seed uint64, _ Conditions, always bool) {
 		Switches:       rng.IntN(2) == 0,
 		Restores:       rng.IntN(3) == 0,
 		History:        world.OneOf(rng, 0, 250*ms, 1500*ms),
+		Damages:        world.OneOf(rng, 0, 0, 2, 5),
+	}
+	if rng.IntN(2) == 0 {
+		k.Tiered.Ages = AgeParams{
+			IsUsed: true,
+			Total:  RetentionLimits{world.OneOf(rng, 0, 1200*ms, 1200*ms), world.OneOf[int64](rng, 0, 0, 3000)},
+			Local:  RetentionLimits{world.OneOf(rng, 0, 300*ms, 700*ms), world.OneOf[int64](rng, 0, 0, 1500)},
+		}
 	}
 }
 

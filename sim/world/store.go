@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/meta"
 )
 
 // Store is the object store that all nodes share. A request takes effect at one moment after it was sent, whether its
@@ -28,9 +29,14 @@ type Store struct {
 	OnWrite func(key string) error
 	// Requests counts the requests by their kind.
 	Requests map[env.StoreKind]int
+	// EverDamaged are the records whose objects were damaged at rest, also if they are intact again.
+	EverDamaged []meta.RemoteDamage
+	// History is odradek.remote.delete.delay.ms of the nodes; 0 if it is unknown.
+	History time.Duration
 
 	w         *World
 	objects   map[string][]byte // never changed in place
+	intact    map[string][]byte // the contents of the damaged objects, see Damage
 	keys      []string          // sorted
 	rollbacks int
 }
@@ -71,9 +77,9 @@ func (s *Store) Set(key string, data []byte) {
 
 // BackUp copies the store. restore replaces its content by the copy, and drops the requests in flight.
 func (s *Store) BackUp() (restore func()) {
-	objects, keys := maps.Clone(s.objects), slices.Clone(s.keys)
+	objects, intact, keys := maps.Clone(s.objects), maps.Clone(s.intact), slices.Clone(s.keys)
 	return func() {
-		s.objects, s.keys = objects, keys
+		s.objects, s.intact, s.keys = objects, intact, keys
 		s.rollbacks++
 	}
 }
@@ -203,6 +209,7 @@ func (s *Store) apply(op *env.Store) (done env.StoreDone) {
 
 func (s *Store) change(key string, data []byte) {
 	s.Set(key, data)
+	delete(s.intact, key)
 	if s.OnChange != nil && s.w.violation == nil {
 		s.w.violation = s.OnChange(key)
 	}

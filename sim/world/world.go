@@ -110,7 +110,9 @@ func NewWorld(seed uint64) *World {
 		Rand: env.RandStream(seed, -1, "world"), resets: map[int][]time.Duration{}, RestartDelay: time.Second,
 		addrs: map[string]address{}, net: newNetwork(), cryptoSource: cryptoSource{env.RandStream(seed, -1, "crypto")},
 	}
-	w.Store = &Store{w: w, objects: map[string][]byte{}, Requests: map[env.StoreKind]int{}}
+	w.Store = &Store{
+		w: w, objects: map[string][]byte{}, intact: map[string][]byte{}, Requests: map[env.StoreKind]int{},
+	}
 	return w
 }
 

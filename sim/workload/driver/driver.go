@@ -42,6 +42,9 @@ func (d *Driver) History() *checker.History { return d.env.History }
 // Errors returns the wrong responses that the history does not show.
 func (d *Driver) Errors() []string { return d.env.Errors }
 
+// ReportError adds a wrong result of a command to the Errors.
+func (d *Driver) ReportError(format string, args ...any) { d.env.ReportError(format, args...) }
+
 // StartedAt returns the virtual time at which the clients started; 0 if they have not.
 func (d *Driver) StartedAt() time.Duration { return d.startedAt }
 

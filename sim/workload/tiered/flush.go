@@ -5,8 +5,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/meta"
-	"odradek/node/tier/bucket"
 	"odradek/node/wire"
 	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
@@ -31,9 +29,12 @@ func (x *Workload) probeBackup(s *client.Script) {
 // checkSaved reports an error unless the newest checkpoint has all that a broker calls saved, and the lag shows the
 // rest.
 func (x *Workload) checkSaved(status *wire.BackupStatus) {
-	image, version := x.readCheckpoint()
-	newest := x.World.NewestImage()
-	if image == nil || newest == nil {
+	head, newest := Head(x.World.Store), x.World.NewestImage()
+	if head == nil || newest == nil {
+		return
+	}
+	image, version := ImageOf(x.World.Store, head.Checkpoint), head.Version
+	if image == nil {
 		return
 	}
 	if status.SavedVersion > version {
@@ -55,16 +56,4 @@ func (x *Workload) checkSaved(status *wire.BackupStatus) {
 				end, status.Lag, p)
 		}
 	}
-}
-
-// readCheckpoint returns the metadata of the newest checkpoint, or nil, and their version.
-func (x *Workload) readCheckpoint() (*meta.Image, int64) {
-	data, _ := x.World.Store.Object(bucket.HeadKey)
-	head, err := bucket.DecodeHead(data)
-	if err != nil {
-		return nil, -1
-	}
-	data, _ = x.World.Store.Object(head.Key)
-	image, _ := head.Decode(data, func() error { return nil }) // package invariant reports damage
-	return image, head.Version
 }

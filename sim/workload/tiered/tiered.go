@@ -22,6 +22,7 @@ type Workload struct {
 	*client.Env
 	client   *client.Client
 	codecs   *record.Compressor
+	aged     []*agedLog
 	rollBack func() // gives the store the content that it had during the workload; nil: it keeps its last one
 }
 
@@ -31,7 +32,9 @@ func New(e *client.Env) *Workload {
 }
 
 // Phases returns what the clients do in a run.
-func (x *Workload) Phases() client.Phases { return client.Phases{Start: x.start, Check: x.check} }
+func (x *Workload) Phases() client.Phases {
+	return client.Phases{Start: x.start, BeforeRestart: x.checkAudit, Check: x.check}
+}
 
 func (x *Workload) start() {
 	k, store := x.Params.Tiered, x.World.Store
@@ -41,7 +44,14 @@ func (x *Workload) start() {
 			x.scheduleOutage()
 		}
 	}
+	store.History = k.History
+	for i := 0; i < k.Damages && x.hasDamage(); i++ {
+		x.scheduleDamage()
+	}
 	x.StartScript(x.probeBackup)
+	if k.Ages.IsUsed {
+		x.StartScript(x.writeAged)
+	}
 	if k.Switches {
 		configs := []string{"internal.segment.bytes", "1024", "remote.log.delete.on.disable", "true",
 			"min.insync.replicas", strconv.Itoa(x.Conditions.Cluster.MinISR)}
@@ -133,7 +143,7 @@ func (x *Workload) check() error {
 				return fmt.Sprintf("%s-%d: %s", t.Topic, t.Index, problem)
 			}
 		}
-		return ""
+		return x.findOverdue()
 	})
 	return nil
 }
