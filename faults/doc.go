@@ -18,6 +18,7 @@
 //	from 2s to 3s node 0 disk-full
 //	from 2s to 3s node 0 dir-full 1       only the second log directory
 //	from 2s to 3s node 0 dir-fail 1       all operations in it fail
+//	from 2s to 3s node 0 dir-hang 1       operations in it do not return
 //	from 2s to 3s node 0 space-limit 900  the files can grow by 900 bytes
 //	from 2s to 3s node 0 file-limit 2     two more files can be open
 //	from 2s to 3s node 0 disk-slow 10ms   added to each disk operation

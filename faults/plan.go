@@ -72,6 +72,7 @@ const (
 	LagMetadata             // the same for the metadata log
 	Fence                   // the controller fences the broker for Delay, as if its session had expired
 	Stall                   // the operation that is the trigger is delayed by Until - At, while Change happens
+	DirHang                 // operations in log directory number Bit do not return from At to Until
 	kinds
 )
 
@@ -79,7 +80,7 @@ var kindNames = [kinds]string{"power-cut", "crash", "stop", "eio-sync", "eio-wri
 	"disk-full", "disk-slow", "flip", "flip-index", "clock", "reset",
 	"partition", "block", "delay-link", "clog-link", "pause", "wipe", "drift", "flip-record",
 	"wipe-logs", "chop", "damage", "crash-damage", "stop-damage", "eio", "no-space", "eio-late", "file-limit",
-	"space-limit", "dir-fail", "dir-full", "lag", "lag-metadata", "fence", "stall"}
+	"space-limit", "dir-fail", "dir-full", "lag", "lag-metadata", "fence", "stall", "dir-hang"}
 
 func (k Kind) String() string {
 	if k < kinds {
@@ -105,7 +106,7 @@ func (k Kind) HasEnd() bool {
 func (k Kind) OnLink() bool { return k == Block || k == DelayLink || k == ClogLink }
 
 // OnDir reports whether faults of this kind affect one log directory: that with the number Bit, modulo their count.
-func (k Kind) OnDir() bool { return k == DirFail || k == DirFull }
+func (k Kind) OnDir() bool { return k == DirFail || k == DirFull || k == DirHang }
 
 // HasDelay reports whether faults of this kind use Delay.
 func (k Kind) HasDelay() bool {

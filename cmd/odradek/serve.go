@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"odradek/cmd/odradek/internal/version"
 	"odradek/node/assert"
@@ -25,7 +26,6 @@ import (
 	"odradek/node/host"
 	"odradek/node/host/secrets"
 	"odradek/node/host/security"
-	"odradek/node/logdir"
 )
 
 // serveCmd runs one node until a signal arrives.
@@ -63,6 +63,9 @@ func exitIfJSONLog(err error) error {
 	}
 	return err
 }
+
+// minLockTimeout is the least time that a start waits for the disk of a log directory.
+const minLockTimeout = 3 * time.Second
 
 func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	defer runtime.KeepAlive(reserveHeap())
@@ -103,15 +106,19 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 	if err != nil {
 		return err
 	}
-	unlock, err := host.LockDirs(logdir.AllDirs(settings))
+	timeout := max(settings.Duration(config.OdradekLogDirTimeoutMs), minLockTimeout)
+	cfg.Locks, err = host.LockDirsWithin(cfg.Dirs, timeout)
 	if err != nil {
 		return err
 	}
-	if err := refuseInterruptedAdoption(settings); err != nil {
-		return errors.Join(err, unlock())
-	}
-	if err := loadFormatUsers(settings); err != nil {
-		return errors.Join(err, unlock())
+	unlock := cfg.Locks.Release
+	if !cfg.Locks.IsUnresponsive(settings.MetadataDir()) {
+		if err := refuseInterruptedAdoption(settings); err != nil {
+			return errors.Join(err, unlock())
+		}
+		if err := loadFormatUsers(settings); err != nil {
+			return errors.Join(err, unlock())
+		}
 	}
 	stop, err := startCPUProfile(c.Profile, func(name string) { logLine(env.Info, "wrote "+name) })
 	if err != nil {

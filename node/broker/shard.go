@@ -1,9 +1,7 @@
 package broker
 
 import (
-	"cmp"
 	"math/rand/v2"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -115,14 +113,8 @@ func (s *shard) ConfigChanged(c *config.Broker) {
 	s.quotas.limitConnections(c)
 }
 
-// maxStall is how long a log may wait for its disk before the node gives up its leaderships.
-// Shorter stalls are normal while the kernel writes back its cache.
-const maxStall = 5 * time.Second
-
-// DiskStalled reports whether a log has waited for its disk for maxStall.
-func (s *shard) DiskStalled() bool {
-	return s.replicas.DiskStall() >= cmp.Or(s.Out.Knobs.DiskStall, maxStall)
-}
+// SlowDirs returns the log directories in which a log has waited for its disk for seconds.
+func (s *shard) SlowDirs() []string { return s.replicas.SlowDirs() }
 
 // LogEnds returns the ends of logs for an unclean election.
 func (s *shard) LogEnds(keys []meta.PartitionKey) []meta.LogEnd { return s.replicas.LogEnds(keys) }

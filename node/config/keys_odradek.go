@@ -52,6 +52,10 @@ var odradekKeys = []Key{
 		"odradek.limit.transactional.ids.bytes", long, new("134217728"), between(1, 1<<50), Supported | ClusterWide,
 		"Memory for the transactional ids that a broker coordinates.",
 	},
+	{
+		"odradek.log.dir.timeout.ms", long, new("20000"), atLeast(1), Supported,
+		"How long the disk of one of several log directories may be stalled before the directory goes offline.",
+	},
 	{"odradek.log.format", text, new("text"), oneOf("text", "json"), Supported, "Format of the node's log."},
 	{"odradek.log.level", text, new("INFO"), oneOfFold(env.LevelNames...), Supported,
 		"Level of the root logger at the start."},

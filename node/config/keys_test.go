@@ -42,7 +42,7 @@ func TestEveryDefaultIsAValueOfItsKey(t *testing.T) {
 func TestKafkasKeysAreAllThere(t *testing.T) {
 	// Brokers also have the dynamic quota keys, those of Odradek and those of the authorizer.
 	// Groups have four of Odradek.
-	counts := map[string]int{"broker": 379 + 3 + 27 + 4, "topic": 38, "group": 27 + 4, "client metrics": 3}
+	counts := map[string]int{"broker": 379 + 3 + 28 + 4, "topic": 38, "group": 27 + 4, "client metrics": 3}
 	for table, want := range counts {
 		if got := len(allTables()[table]); got != want {
 			t.Errorf("%s: %d keys, not %d", table, got, want)

@@ -86,6 +86,7 @@ var (
 	OdradekRemoteDeleteDelayMs               = durationKey("odradek.remote.delete.delay.ms")
 	OdradekRemoteTimeoutMs                   = durationKey("odradek.remote.timeout.ms")
 	OdradekRemoteUploadIntervalMs            = durationKey("odradek.remote.upload.interval.ms")
+	OdradekLogDirTimeoutMs                   = durationKey("odradek.log.dir.timeout.ms")
 	OdradekStorageMarkMs                     = durationKey("odradek.storage.mark.ms")
 	OffsetsCommitTimeoutMs                   = durationKey("offsets.commit.timeout.ms")
 	OffsetsRetentionCheckIntervalMs          = durationKey("offsets.retention.check.interval.ms")

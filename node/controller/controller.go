@@ -74,7 +74,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 		conns:        map[env.ConnID]*peerConn{}, heartbeats: map[int32]*peerConn{},
 	}
 
-	c.stale = &staleCheck{node: node, dirs: c.dirs.Set, space: c.dirs.Space}
+	c.stale = &staleCheck{node: node, dirs: c.dirs}
 	c.registration = &registration{
 		node: node, dirs: c.dirs, shards: c.shards, router: router, stale: c.stale,
 		logEnds: logEndReporter{node: node}, incarnation: incarnation, epoch: notRegistered,
@@ -107,6 +107,8 @@ func (c *Controller) Event(ev env.Event) {
 	case env.Stalled:
 		c.shards.setStalled(ev.Machine, ev.Stalled)
 		c.registration.heartbeatNow() // the check in progress gets no response from a stalled shard
+	case env.DirStalled:
+		c.dirs.Stalls.Update(ev)
 	default:
 		c.server.event(ev)
 	}

@@ -67,8 +67,7 @@ func (c *Controller) DirOffline(dir, reason string) {
 		c.node.Stop(err)
 		return
 	}
-	canCopyMetadata := c.node.Config.IsBroker() && len(c.log.Replica.OtherControllers()) > 0
-	if dir == c.dirs.Set.MetadataDir().Path && !canCopyMetadata {
+	if c.IsRequired(dir) {
 		c.node.Stop(fmt.Errorf("log directory %s has the metadata log, without which this controller cannot run: %s. "+
 			"Repair or mount the disk, and start the node again", dir, reason))
 		return
@@ -77,6 +76,22 @@ func (c *Controller) DirOffline(dir, reason string) {
 		"the node serves its other log directories. To use %s again, repair or replace its disk "+
 			"and restart the node; or remove it from log.dirs (docs/recovery.md)", dir)
 	c.registration.reportOfflineDirs()
+}
+
+// IsRequired reports whether a directory has the metadata log, and no other node can provide a copy.
+func (c *Controller) IsRequired(dir string) bool {
+	canCopyMetadata := c.node.Config.IsBroker() && len(c.log.Replica.OtherControllers()) > 0
+	return dir == c.dirs.Set.MetadataDir().Path && !canCopyMetadata
+}
+
+// StallChanged informs the active controller that a disk is stalled, or responds again. An active controller whose
+// metadata log is on a stalled disk hands over to another voter.
+func (c *Controller) StallChanged(dir string, isStalled bool) {
+	if isStalled && dir == c.dirs.Set.MetadataDir().Path {
+		c.log.Replica.Resign()
+	}
+	c.registration.heartbeatNow()
+	c.stale.check(-1)
 }
 
 // SpaceChanged informs the shards and the active controller of a new level of free space. An active controller whose

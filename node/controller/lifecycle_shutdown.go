@@ -16,6 +16,7 @@ func (l *lifecycle) shutdown() {
 	l.node.Out.Logf(env.Info, "this node is shutting down")
 	l.node.BeginShutdown()
 	l.shutdownSince = l.node.Now.Mono
+	l.dirs.Stalls.StopWaiting()
 	if !l.node.HasStarted() {
 		l.abortStart()
 		return

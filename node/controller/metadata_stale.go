@@ -9,13 +9,12 @@ import (
 	"odradek/node/message"
 )
 
-// staleCheck makes the shards refuse Metadata requests while a full disk keeps this node behind the active
-// controller. A node without any space for its metadata log replays no more changes. A client that is connected only
+// staleCheck makes the shards refuse Metadata requests while a full or stalled disk keeps this node behind the
+// active controller. A node that cannot write its metadata log replays no more changes. A client that is connected only
 // to this node would never learn that its partitions have other leaders; now it turns to another node.
 type staleCheck struct {
-	node  *local.Node
-	dirs  *logdir.Set
-	space *logdir.SpaceMonitor
+	node *local.Node
+	dirs *logdir.Manager
 
 	isStale bool
 }
@@ -29,15 +28,16 @@ func (s *staleCheck) check(version int64) {
 		return
 	}
 	s.node.After(staleAfter, func() {
-		isStale := s.node.Image.Version() < version && s.space.IsMetadataDirExhausted()
+		isStale := s.node.Image.Version() < version && s.dirs.IsMetadataDirBlocked()
 		if isStale == s.isStale {
 			return
 		}
 		s.isStale = isStale
 		s.node.Broadcast(message.MetadataStale(isStale))
-		if isStale {
+		if isStale && s.dirs.Space.IsMetadataDirExhausted() {
 			s.node.Out.Logf(env.Error, "the metadata log in %s has no room, and is behind: "+
-				"clients must get their metadata from other nodes. Free space on the disk", s.dirs.MetadataDir().Path)
+				"clients must get their metadata from other nodes. Free space on the disk",
+				s.dirs.Set.MetadataDir().Path)
 		}
 	})
 }

@@ -34,6 +34,7 @@ type registration struct {
 	incarnation       env.UUID
 	epoch             int64      // broker epoch, or notRegistered, or shutDown
 	offlineDirs       []env.UUID // that heartbeats report, see reportOfflineDirs
+	slowDirs          []string   // in which a log has waited for seconds, at the last heartbeat
 	isAllowed         bool       // see allow
 	mustRegister      bool       // the last registration failed: the timer sends the next one
 	hasReportedLoss   bool       // the last registration in the metadata was that of this process
@@ -165,7 +166,7 @@ func (r *registration) heartbeatNow() {
 	}
 }
 
-// heartbeat checks the shards and their disks, and sends a heartbeat if all of them respond. A broker whose disks
+// heartbeat checks the shards and their disks, and sends a heartbeat if they respond. A broker whose disks all
 // hang, or one of whose shards does not finish its step, must lose its partitions, even if its process is running.
 func (r *registration) heartbeat() {
 	if r.isPending || r.epoch < 0 || r.node.HasStopped() {
@@ -175,9 +176,13 @@ func (r *registration) heartbeat() {
 	r.isPending = true
 	attempt := r.attempt
 	r.logEnds.request() // the shards reply before they reply to the check
-	r.shards.check(func(failure string) {
+	r.shards.check(func(failure string, slowDirs []string) {
 		if attempt != r.attempt {
 			return
+		}
+		r.slowDirs = slowDirs
+		if len(slowDirs) > 0 && !r.dirs.Stalls.HasResponsiveDir(slowDirs) {
+			failure = "disk"
 		}
 		if failure == "" || r.isOnlyBroker() {
 			r.withheldFor = ""
@@ -230,9 +235,9 @@ func (r *registration) heartbeatRequest() *kmsg.BrokerHeartbeatRequest {
 	if len(cordoned) > 0 || (registered != nil && len(registered.CordonedLogDirs) > 0) {
 		req.Version, req.CordonedLogDirs = 2, cordoned // KIP-1066
 	}
-	r.dirs.Space.FullDirs().AddTo(req)
+	r.dirs.Stalls.AddTo(r.dirs.Space.FullDirs(), r.slowDirs).AddTo(req)
 	r.logEnds.addTo(req)
-	if r.dirs.Space.IsMetadataDirExhausted() {
+	if r.dirs.IsMetadataDirBlocked() {
 		meta.RequestVersion(req)
 	}
 	if r.dirs.Mark.AwaitsConfirmation() {

@@ -83,20 +83,14 @@ func notifyUpTo(waiters *[]replayWaiter, replayed func() int64) {
 	}
 }
 
-// check asks all shards whether their disks respond, and calls done with what does not respond: "shard", "disk"
-// or "".
-func (s *shardSet) check(done func(failure string)) {
+// check calls done with the log directories in which a log has waited for seconds, or with the failure "shard" if a
+// shard is stalled.
+func (s *shardSet) check(done func(failure string, slowDirs []string)) {
 	if slices.Contains(s.isStalled, true) {
-		done("shard")
+		done("shard", nil)
 		return
 	}
-	requestAll(s.node, message.DiskCheckRequest{}, func(areHealthy []bool) {
-		if slices.Contains(areHealthy, false) {
-			done("disk")
-			return
-		}
-		done("")
-	})
+	requestAll(s.node, message.DiskCheckRequest{}, func(all [][]string) { done("", slices.Concat(all...)) })
 }
 
 // requestAll sends a request to all shards. done gets the responses in the order of their arrival, after the last one.

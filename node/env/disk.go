@@ -48,7 +48,8 @@ type Disk struct {
 	Off   int64
 	Len   int
 	Flags int
-	// Write: must not be modified until the operation is complete. Read: empty; the result may use its capacity
+	// Write: must not be modified until the operation is complete. Read: empty; the result may use its capacity.
+	// After ErrAbandoned it must never be used again, because the operation may still be running.
 	Data []byte
 	// Lazy (for Write): the write may be delayed after it was reported as complete. It is lost if
 	// the process dies before the next operation on the file. If it fails, the next write or sync
@@ -68,6 +69,8 @@ var (
 	ErrNoSpace  = errors.New("no space left on device")
 	ErrSkipped  = errors.New("skipped after an earlier failure")
 	ErrNoFile   = errors.New("file is not open")
+
+	ErrAbandoned = errors.New("the disk does not respond") // see AbandonDir
 )
 
 // IOError is an error of the device, for instance EIO.
@@ -88,4 +91,13 @@ func (k DiskKind) String() string {
 		return kindNames[k]
 	}
 	return fmt.Sprintf("DiskKind(%d)", uint8(k))
+}
+
+// Abandoned returns the completion of an operation in a directory that was abandoned. path is that of its file.
+func Abandoned(op *Disk, path string) DiskDone {
+	done := DiskDone{Op: op.Op, Kind: op.Kind, File: op.File, OnDone: op.OnDone}
+	if op.Kind != Close && op.Kind != Reset {
+		done.Err = &IOError{Kind: op.Kind, Path: path, Err: ErrAbandoned}
+	}
+	return done
 }

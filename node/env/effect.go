@@ -87,6 +87,11 @@ type (
 		Advice Advice
 	}
 
+	// AbandonDir stops waiting for the disk of a log directory. The pending and all later operations of all machines
+	// in it fail with ErrAbandoned in an IOError; only Close and Reset succeed. Operations that were running may still
+	// be carried out, at any time until the process has ended. Only machine 0 emits it.
+	AbandonDir struct{ Dir string }
+
 	// Ready lets the node accept clients. Only machine 0 emits it, once.
 	Ready struct{}
 
@@ -110,6 +115,7 @@ func (Ready) effect()     {}
 func (Stopped) effect()   {}
 
 func (LimitConnections) effect() {}
+func (AbandonDir) effect()       {}
 
 // Budget says with which other connections a connection shares its limit for memory. Only those with ClientBudget
 // are closed to make room for new connections.

@@ -85,6 +85,13 @@ type (
 		Machine int
 		Stalled bool
 	}
+
+	// DirStalled tells machine 0 that a disk operation in a directory has not returned for seconds, or that all such
+	// operations have returned. Dir is a log directory, or that of the metadata log.
+	DirStalled struct {
+		Dir     string
+		Stalled bool
+	}
 )
 
 func (Started) event()    {}
@@ -98,6 +105,7 @@ func (Message) event()    {}
 func (*DiskDone) event()  {}
 func (Drained) event()    {}
 func (Stalled) event()    {}
+func (DirStalled) event() {}
 func (Shutdown) event()   {}
 
 // Entry is an entry of a directory.

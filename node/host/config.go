@@ -46,12 +46,15 @@ type Config struct {
 	SendBuffer    int           // socket.send.buffer.bytes; 0 or less: the system's
 	ReceiveBuffer int           // socket.receive.buffer.bytes; 0 or less: the system's
 
-	DiskWorkers     int           // parallel disk operations of each machine; default: 16
+	Dirs  []string  // the log directories, and that of the metadata log; see logDir
+	Locks *DirLocks // of Dirs; may be nil
+
+	DiskWorkers     int           // parallel disk operations of each machine in each directory; default: 16
 	FileSystem      FileSystem    // default: that of the operating system
 	MaxDescriptors  int           // file descriptors, for files and connections; default: RLIMIT_NOFILE
 	Network         Network       // default: TCP
 	ShutdownTimeout time.Duration // from Shutdown until the node is stopped by force; default: 10 s
-	StallTimeout    time.Duration // after which a step counts as stalled; default: 3 s
+	StallTimeout    time.Duration // after which a step or a disk operation counts as stalled; default: 3 s
 
 	ConnectHintDelay time.Duration // until a client that only requests metadata is logged; default: 5 s
 
@@ -84,9 +87,6 @@ func (c Config) withDefaults() Config {
 		c.Log = func(env.Level, string) {}
 	}
 	c.MaxDescriptors = valueOr(c.MaxDescriptors, descriptorLimit())
-	files := newFileCache(c.FileSystem, shareDescriptors(c.MaxDescriptors).files)
-	files.log.log = c.Log
-	c.FileSystem = files
 	if c.StepTimes == nil {
 		c.StepTimes = &StepTimes{}
 	}

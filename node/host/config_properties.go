@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"odradek/node/config"
+	"odradek/node/logdir"
 	"odradek/node/wire"
 )
 
-// ConfigOf returns the listeners and limits that the properties of a node set.
+// ConfigOf returns the listeners, directories and limits that the properties of a node set.
 func ConfigOf(b *config.Broker) Config {
 	c := Config{
 		FrameLimits: wire.FrameLimits{
@@ -18,7 +19,7 @@ func ConfigOf(b *config.Broker) Config {
 		MaxConnections: b.MaxConnections, MaxConnectionsPerIP: b.MaxConnectionsPerIP,
 		ClientMemory: b.ClientMemory(),
 		SendBuffer:   b.SendBufferBytes, ReceiveBuffer: b.ReceiveBufferBytes,
-		IdleTimeout: idleTimeout(b.ConnectionIdleMs),
+		IdleTimeout: idleTimeout(b.ConnectionIdleMs), Dirs: logdir.AllDirs(b),
 	}
 	for _, l := range slices.Concat(b.Listeners, b.ControllerListeners) {
 		c.Listeners = append(c.Listeners, Listener{

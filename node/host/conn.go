@@ -40,6 +40,8 @@ type conn struct {
 	lastActive atomic.Int64 // time of the last byte in either direction (env.Time.Mono)
 	openHalves atomic.Int32 // reader and writer, as long as they run
 
+	readsFrom atomic.Pointer[logDir] // the directory of the range that the writer is sending, or nil
+
 	isNode      atomic.Bool   // the machine has identified the peer as another node
 	isLoggingIn atomic.Bool   // the TLS handshake or the first SASL login is not complete
 	accepted    time.Duration // env.Time.Mono

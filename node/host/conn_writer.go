@@ -90,23 +90,27 @@ func (c *conn) sendParts(o *queuedReply) error {
 			c.buffers = append(c.buffers, p.Bytes)
 			continue
 		}
-		f := pins[0]
-		pins = pins[1:]
-		if p.Len <= maxCopiedRange {
-			if err := c.copyRangeToBuffer(f, p); err != nil {
-				return c.rangeFailed(p, err)
-			}
-			continue
-		}
-		c.cork(true)
-		if err := c.flush(); err != nil {
-			return err
-		}
-		if err := c.sendRange(f, p); err != nil {
+		c.readsFrom.Store(pins[0].dir)
+		err := c.sendFilePart(pins[0], p)
+		c.readsFrom.Store(nil)
+		if err != nil {
 			return c.rangeFailed(p, err)
 		}
+		pins = pins[1:]
 	}
 	return nil
+}
+
+// sendFilePart sends a range of a file, or gathers it in buffers.
+func (c *conn) sendFilePart(f *openFile, p env.Part) error {
+	if p.Len <= maxCopiedRange {
+		return c.copyRangeToBuffer(f, p)
+	}
+	c.cork(true)
+	if err := c.flush(); err != nil {
+		return err
+	}
+	return c.sendRange(f, p)
 }
 
 // rangeFailed returns the error of sending a range, and notes the file if it is the cause.

@@ -60,17 +60,20 @@ type retryingFileSystem struct {
 
 // retry repeats call until it has a descriptor, or descriptorTimeout has passed.
 func (r retryingFileSystem) retry(path string, call func() error) error {
-	for end := time.Now().Add(descriptorTimeout); ; {
-		err := call()
-		if !isDescriptorShortage(err) || time.Now().After(end) {
-			return err
-		}
+	err := call()
+	if !isDescriptorShortage(err) {
+		return err
+	}
+	r.cache.retrying.Add(1)
+	defer r.cache.retrying.Add(-1)
+	for end := time.Now().Add(descriptorTimeout); isDescriptorShortage(err) && time.Now().Before(end); err = call() {
 		r.cache.log.printf(env.Warn,
 			"%s: %v. The node closes other files and tries again. Raise the limit of open files (ulimit -n)", path, err)
 		if !r.cache.closeUnused() {
 			time.Sleep(descriptorRetryDelay)
 		}
 	}
+	return err
 }
 
 func (r retryingFileSystem) Open(path string, flags int) (f File, size int64, err error) {

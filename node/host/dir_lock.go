@@ -3,40 +3,84 @@ package host
 import (
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
 
-// LockDirs locks log directories against other processes until release is called. It locks the
-// file .lock in each directory, as Kafka does (LogManager.lockLogDirs), so it also excludes a
-// Kafka broker. The system releases the locks when the process ends. A directory in which the file
-// cannot be created is skipped: the node will find it unusable and take it offline.
+// DirLocks are the locks of log directories against other processes. They lock the file .lock in each directory, as
+// Kafka does (LogManager.lockLogDirs), so they also exclude a Kafka broker. The system releases them when the last
+// thread of the process has ended.
+type DirLocks struct {
+	held         map[string]*os.File // by directory
+	unresponsive []string
+}
+
+// keptLocks protects the files of locks that are never released from the garbage collector, which would close them.
+var keptLocks sync.Map
+
+// LockDirs locks log directories until release is called. It waits for their disks without a limit.
 func LockDirs(dirs []string) (release func() error, err error) {
-	var held []*os.File
-	release = func() error {
-		var all error
-		for _, f := range held {
-			all = errors.Join(all, f.Close())
-		}
-		return all
-	}
+	locks, err := LockDirsWithin(dirs, math.MaxInt64)
+	return locks.Release, err
+}
+
+// LockDirsWithin locks log directories. It skips one in which the file cannot be created, or whose disk does not
+// respond in time: the node will find it unusable and take it offline.
+func LockDirsWithin(dirs []string, timeout time.Duration) (*DirLocks, error) {
+	locks := &DirLocks{held: map[string]*os.File{}}
+	infos := make([]os.FileInfo, len(dirs))
 	for i, dir := range dirs {
-		if other := sameDir(dir, dirs[:i]); other != "" {
-			err := fmt.Errorf("log directories %s and %s are the same directory: remove one of them from log.dirs",
-				other, dir)
-			return nil, errors.Join(err, release())
-		}
-		f, err := lockDir(dir)
-		if err != nil {
-			return nil, errors.Join(err, release())
+		var info os.FileInfo
+		var f *os.File
+		var err error
+		hasReturned := returnsWithin(timeout, func() {
+			f, err = lockDir(dir)
+			info, _ = os.Stat(dir)
+		})
+		if !hasReturned {
+			locks.unresponsive = append(locks.unresponsive, dir)
+			continue
 		}
 		if f != nil {
-			held = append(held, f)
+			locks.held[dir] = f
 		}
+		if at := slices.IndexFunc(infos, func(x os.FileInfo) bool { return os.SameFile(x, info) }); at >= 0 {
+			err = fmt.Errorf("log directories %s and %s are the same directory: remove one of them from log.dirs",
+				dirs[at], dir)
+		}
+		if err != nil {
+			return nil, errors.Join(err, locks.Release())
+		}
+		infos[i] = info
 	}
-	return release, nil
+	return locks, nil
+}
+
+// IsUnresponsive reports whether a directory was not locked because its disk did not respond. It must not be used.
+func (l *DirLocks) IsUnresponsive(dir string) bool {
+	return l != nil && slices.Contains(l.unresponsive, dir)
+}
+
+// keep excludes a directory from Release.
+func (l *DirLocks) keep(dir string) {
+	if l != nil {
+		keptLocks.Store(l.held[dir], nil)
+		delete(l.held, dir)
+	}
+}
+
+// Release unlocks the directories, except for those in which Run has left a call of the file system behind.
+func (l *DirLocks) Release() (all error) {
+	for _, f := range l.held {
+		all = errors.Join(all, f.Close())
+	}
+	return all
 }
 
 // IsLocked reports whether another process has locked a log directory. It changes nothing, unless this process has
@@ -66,19 +110,4 @@ func lockDir(dir string) (*os.File, error) {
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil // some file systems do not support locks
-}
-
-// sameDir returns the first of the other paths that leads to the same directory, for instance through
-// a symbolic link, or "".
-func sameDir(dir string, others []string) string {
-	info, err := os.Stat(dir)
-	if err != nil {
-		return ""
-	}
-	for _, other := range others {
-		if x, err := os.Stat(other); err == nil && os.SameFile(info, x) {
-			return other
-		}
-	}
-	return ""
 }

@@ -15,34 +15,33 @@ import (
 //	           opQueue: [rename, After 7] ..
 //	                      `-- blocked until operation 7 is complete
 //
-// Workers are started when a queue is ready. When none is, they end, except for maxWaitingWorkers.
+// Each log directory has workers of its own (see workerPool).
 type disk struct {
-	fs         FileSystem // carries out the operations
 	mailbox    *mailbox
-	maxWorkers int
-	lazyFiles  lazyFiles
+	maxWorkers int           // of each pool
+	pools      []*workerPool // the first one is for paths outside of all log directories
 
-	mu          sync.Mutex
-	queues      map[env.FileID]*opQueue
-	pending     map[env.OpID]*job // submitted and not complete
-	failures    failedOps
-	ready       readyQueues
-	workers     int
-	waiting     int // workers that wait for hasWork, and were not signalled yet
-	hasWork     sync.Cond
-	freeBatches []*opBatch    // from workers that have ended
-	jobs        env.Slab[job] // for writes and syncs, see newJob
-	startWorker func()        // the method work; stored, so that starting a worker does not allocate
-	stopped     bool
-	idle        chan struct{} // closed when the disk is stopped and no worker is left
+	mu       sync.Mutex
+	queues   map[env.FileID]*opQueue
+	pending  map[env.OpID]*job // submitted and not complete
+	failures failedOps
+	workers  int           // of all pools
+	jobs     env.Slab[job] // for writes and syncs, see newJob
+	stopped  bool
+	idle     chan struct{} // closed when the disk is stopped and no worker is left
 }
 
-func newDisk(fs FileSystem, mailbox *mailbox, workers int) *disk {
+// newDisk returns a disk for some log directories. fs is for all other paths.
+func newDisk(fs FileSystem, mailbox *mailbox, workers int, dirs ...*logDir) *disk {
 	d := &disk{
-		fs: fs, mailbox: mailbox, maxWorkers: workers,
+		mailbox: mailbox, maxWorkers: workers,
 		queues: map[env.FileID]*opQueue{}, pending: map[env.OpID]*job{}, idle: make(chan struct{}),
 	}
-	d.startWorker, d.hasWork.L = d.work, &d.mu
+	for _, dir := range append([]*logDir{{fs: fs}}, dirs...) {
+		p := &workerPool{dir: dir}
+		p.startWorker, p.hasWork.L = func() { d.work(p) }, &d.mu
+		d.pools = append(d.pools, p)
+	}
 	return d
 }
 
@@ -81,11 +80,11 @@ func (d *disk) newJob(kind env.DiskKind) *job {
 // queueOf returns the queue for an operation.
 func (d *disk) queueOf(op *env.Disk) *opQueue {
 	if isPathOperation(op.Kind) {
-		return &opQueue{path: op.Path}
+		return &opQueue{path: op.Path, pool: d.poolOf(op.Path)}
 	}
 	l := d.queues[op.File]
 	if l == nil {
-		l = &opQueue{id: op.File}
+		l = &opQueue{id: op.File, path: op.Path, pool: d.poolOf(op.Path)}
 		d.queues[op.File] = l
 	}
 	return l
@@ -112,14 +111,8 @@ func (d *disk) advance(l *opQueue) {
 		blocker.blocked = append(blocker.blocked, l)
 		return
 	}
-	d.ready.push(l)
-	if d.waiting > 0 {
-		d.waiting--
-		d.hasWork.Signal()
-	} else if d.workers < d.maxWorkers {
-		d.workers++
-		go d.startWorker()
-	}
+	l.pool.ready.push(l)
+	d.wakeWorker(l.pool)
 }
 
 // dropQueue removes the queue of a file that is not open. A later operation on it fails with
@@ -130,77 +123,24 @@ func (d *disk) dropQueue(l *opQueue) {
 	}
 }
 
-// work is the goroutine of a worker. Completions are put into the mailbox before the operations
-// that they block may start, so that they arrive in order.
-func (d *disk) work() {
-	d.mu.Lock()
-	r := d.takeBatch()
-	for l := d.nextQueue(); l != nil; l = d.nextQueue() {
-		r.take(l, d)
-		d.mu.Unlock()
-		r.perform(d)
-		d.mailbox.put(r.events...)
-		d.mu.Lock()
-		d.finish(r)
-		r.reset()
+// finish removes an operation that is complete, and unblocks those that waited for it.
+func (d *disk) finish(j *job, op env.OpID, hasFailed bool) {
+	delete(d.pending, op)
+	if hasFailed {
+		d.failures.add(op)
+	}
+	j.op = nil // frees its data; other jobs of the same Slab may still be in use
+	for _, l := range j.blocked {
 		d.advance(l)
 	}
-	d.freeBatches = append(d.freeBatches, r)
-	d.workers--
-	if d.stopped && d.workers == 0 {
-		close(d.idle)
-	}
-	d.mu.Unlock()
 }
 
-// maxWaitingWorkers is the number of workers that are kept without work. A new goroutine has to grow
-// its stack twice for a write, which took 4 % of the CPU time with small batches.
-const maxWaitingWorkers = 8
-
-// nextQueue waits for a ready queue. It returns nil if the worker has to end.
-func (d *disk) nextQueue() *opQueue {
-	for !d.stopped {
-		if l := d.ready.pop(); l != nil || d.waiting == maxWaitingWorkers {
-			return l
-		}
-		d.waiting++
-		d.hasWork.Wait()
-	}
-	return nil
-}
-
-// takeBatch returns a batch that can be reused, or a new one.
-func (d *disk) takeBatch() *opBatch {
-	last := len(d.freeBatches) - 1
-	if last < 0 {
-		return new(opBatch)
-	}
-	r := d.freeBatches[last]
-	d.freeBatches = d.freeBatches[:last]
-	return r
-}
-
-// finish removes the operations of a batch and unblocks those that waited for them.
-func (d *disk) finish(r *opBatch) {
-	for i, j := range r.jobs {
-		op := r.dones[i].Op // j.op belongs to the machine again
-		delete(d.pending, op)
-		if r.dones[i].Err != nil {
-			d.failures.add(op)
-		}
-		j.op = nil // frees its data; other jobs of the same Slab may still be in use
-		for _, l := range j.blocked {
-			d.advance(l)
-		}
-	}
-}
-
-// pin keeps a file open until unpin is called. It returns nil if the file is not open.
+// pin keeps a file open until unpin is called. It returns nil if the file is not open, or must not be read.
 func (d *disk) pin(id env.FileID) *openFile {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	l := d.queues[id]
-	if l == nil || l.file == nil {
+	if l == nil || l.file == nil || l.pool.dir.isAbandoned.Load() {
 		return nil
 	}
 	l.file.refs.Add(1)
@@ -208,11 +148,13 @@ func (d *disk) pin(id env.FileID) *openFile {
 }
 
 // stop drops queued operations, waits for running ones, and closes all files. It returns false if
-// one does not return in time.
+// one does not return in time. It does not wait for abandoned directories, and leaves their files open.
 func (d *disk) stop(timeout time.Duration) bool {
 	d.mu.Lock()
 	d.stopped = true
-	d.hasWork.Broadcast()
+	for _, p := range d.pools {
+		p.hasWork.Broadcast()
+	}
 	if d.workers == 0 {
 		close(d.idle)
 	}
@@ -224,11 +166,17 @@ func (d *disk) stop(timeout time.Duration) bool {
 	case <-timer.C:
 		return false
 	}
-	d.lazyFiles.stop()
+	return returnsWithin(timeout, d.closeFiles)
+}
+
+// closeFiles closes the files of a disk that is stopped.
+func (d *disk) closeFiles() {
+	for _, p := range d.pools {
+		p.lazyFiles.stop()
+	}
 	for _, l := range d.queues {
-		if l.file != nil {
+		if !l.pool.dir.isAbandoned.Load() && l.file != nil {
 			_ = l.file.unpin() // unsynced data was never acknowledged
 		}
 	}
-	return true
 }

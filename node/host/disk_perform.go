@@ -3,6 +3,7 @@ package host
 import (
 	"errors"
 	"io"
+	"sync/atomic"
 
 	"odradek/node/env"
 )
@@ -10,12 +11,17 @@ import (
 // opBatch is what a worker carries out at one time: one operation, or consecutive writes. It is
 // reused.
 type opBatch struct {
-	queue   *opQueue
-	jobs    []*job
-	skipped bool            // the operation that it depends on has failed
-	dones   []*env.DiskDone // one for each job
-	events  []env.Event     // dones as events
-	buffers [][]byte        // data of consecutive writes
+	queue       *opQueue
+	jobs        []*job
+	ops         []env.Disk      // copies: after disk.abandon, the machine may reuse the originals
+	skipped     bool            // the operation that it depends on has failed
+	isAbandoned bool            // its directory was abandoned before it was taken
+	dones       []*env.DiskDone // one for each job
+	events      []env.Event     // dones as events
+	buffers     [][]byte        // data of consecutive writes
+
+	isRunning atomic.Bool // the worker or disk.abandon clears it, and then completes the operations
+	checks    int         // calls of disk.checkStall that have found it running; protected by disk.mu
 }
 
 // completion returns the DiskDone of an operation, without its result.
@@ -25,8 +31,9 @@ func completion(op *env.Disk) env.DiskDone {
 
 // take takes the next operations from a queue. The caller holds disk.mu.
 func (r *opBatch) take(l *opQueue, d *disk) {
-	first := l.pop()
-	r.queue, r.jobs = l, append(r.jobs, first)
+	first := r.add(l.pop())
+	r.queue, r.checks, r.isAbandoned = l, 0, l.pool.dir.isAbandoned.Load()
+	r.isRunning.Store(true)
 	r.skipped = d.failures.has(first.op.After)
 	if first.op.Kind != env.Write || r.skipped {
 		return
@@ -37,17 +44,24 @@ func (r *opBatch) take(l *opQueue, d *disk) {
 		if bytes > maxGatheredBytes {
 			return
 		}
-		last = l.pop()
-		r.jobs = append(r.jobs, last)
+		last = r.add(l.pop())
 	}
+}
+
+// add adds a job to the batch, and returns it.
+func (r *opBatch) add(j *job) *job {
+	r.jobs, r.ops = append(r.jobs, j), append(r.ops, *j.op)
+	r.dones, r.events = append(r.dones, &j.done), append(r.events, &j.done)
+	return j
 }
 
 // reset removes all references, so that the memory can be freed.
 func (r *opBatch) reset() {
 	clear(r.jobs)
+	clear(r.ops)
 	clear(r.dones)
 	clear(r.events)
-	r.queue, r.jobs, r.dones, r.events = nil, r.jobs[:0], r.dones[:0], r.events[:0]
+	r.queue, r.jobs, r.ops, r.dones, r.events = nil, r.jobs[:0], r.ops[:0], r.dones[:0], r.events[:0]
 }
 
 // isBlocked reports whether an operation has to wait for another one, or is skipped.
@@ -57,16 +71,17 @@ func (d *disk) isBlocked(j *job) bool {
 
 // perform carries out the operations. It runs on the goroutine of a worker.
 func (r *opBatch) perform(d *disk) {
-	for _, j := range r.jobs {
-		r.dones, r.events = append(r.dones, &j.done), append(r.events, &j.done)
-	}
-	op, done := r.jobs[0].op, r.dones[0]
+	op, done := &r.ops[0], r.dones[0]
 	switch {
+	case r.isAbandoned:
+		for i := range r.ops {
+			*r.dones[i] = env.Abandoned(&r.ops[i], r.queue.path)
+		}
 	case r.skipped:
 		done.Err = env.ErrSkipped
 		r.queue.broken = r.queue.broken || changesFile(op.Kind)
 	case isPathOperation(op.Kind):
-		done.Err = diskError(op.Kind, op.Path, d.performOnPath(op, done))
+		done.Err = diskError(op.Kind, op.Path, performOnPath(r.queue.pool.dir.fs, op, done))
 	case op.Kind == env.Open:
 		done.Err = diskError(op.Kind, op.Path, d.open(r.queue, op, done))
 	case r.queue.file == nil:
@@ -91,20 +106,20 @@ func (r *opBatch) failAll(err error) {
 }
 
 // performOnPath carries out an operation on a path.
-func (d *disk) performOnPath(op *env.Disk, done *env.DiskDone) (err error) {
+func performOnPath(fs FileSystem, op *env.Disk, done *env.DiskDone) (err error) {
 	switch op.Kind {
 	case env.SyncDir:
-		return d.fs.SyncDir(op.Path)
+		return fs.SyncDir(op.Path)
 	case env.Mkdir:
-		return d.fs.Mkdir(op.Path)
+		return fs.Mkdir(op.Path)
 	case env.Rename:
-		return d.fs.Rename(op.Path, op.To)
+		return fs.Rename(op.Path, op.To)
 	case env.Remove:
-		return d.fs.Remove(op.Path)
+		return fs.Remove(op.Path)
 	case env.List:
-		done.Entries, err = d.fs.List(op.Path, op.To)
+		done.Entries, err = fs.List(op.Path, op.To)
 	case env.FreeSpace:
-		done.Size, done.Capacity, err = d.fs.Free(op.Path)
+		done.Size, done.Capacity, err = fs.Free(op.Path)
 	}
 	return err
 }
@@ -114,14 +129,14 @@ func (d *disk) open(l *opQueue, op *env.Disk, done *env.DiskDone) error {
 	if l.file != nil {
 		return errFileIDInUse
 	}
-	f, size, err := d.fs.Open(op.Path, op.Flags)
+	f, size, err := l.pool.dir.fs.Open(op.Path, op.Flags)
 	if err != nil {
 		return err
 	}
-	p := &openFile{lazyFile: lazyFile{File: f, owner: &d.lazyFiles}}
+	p := &openFile{lazyFile: lazyFile{File: f, owner: &l.pool.lazyFiles}, dir: l.pool.dir}
 	p.refs.Store(1)
 	d.mu.Lock()
-	l.file, l.path, l.broken = p, op.Path, false
+	l.file, l.broken = p, false
 	d.mu.Unlock()
 	done.Size = size
 	return nil
@@ -190,22 +205,22 @@ func (l *opQueue) read(op *env.Disk, done *env.DiskDone) error {
 // write writes the data of all jobs, and sets how much of each was written.
 func (r *opBatch) write() {
 	r.buffers = r.buffers[:0]
-	for _, j := range r.jobs {
-		r.buffers = append(r.buffers, j.op.Data)
+	for i := range r.ops {
+		r.buffers = append(r.buffers, r.ops[i].Data)
 	}
-	n, err := writeAll(r.queue.file, r.buffers, r.jobs[0].op.Off)
+	n, err := writeAll(r.queue.file, r.buffers, r.ops[0].Off)
 	clear(r.buffers)
-	if last := r.jobs[len(r.jobs)-1].op; err == nil && last.Lazy && len(last.Data) <= maxLazyWrite {
+	if last := &r.ops[len(r.ops)-1]; err == nil && last.Lazy && len(last.Data) <= maxLazyWrite {
 		r.queue.file.enableDelay(last.Off + int64(len(last.Data)))
 	}
 	err = diskError(env.Write, r.queue.path, err)
-	for i, j := range r.jobs {
-		done := r.dones[i]
-		done.N = min(n, len(j.op.Data))
+	for i, done := range r.dones {
+		size := len(r.ops[i].Data)
+		done.N = min(n, size)
 		n -= done.N
 		if r.queue.broken {
 			done.Err = env.ErrSkipped
-		} else if done.N < len(j.op.Data) || (err != nil && i == len(r.jobs)-1) {
+		} else if done.N < size || (err != nil && i == len(r.jobs)-1) {
 			done.Err, r.queue.broken = err, true
 		}
 	}

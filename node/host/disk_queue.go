@@ -16,9 +16,10 @@ const (
 // while it is ready, running or blocked. Only its worker accesses file then.
 type opQueue struct {
 	id         env.FileID
-	path       string
-	file       *openFile // nil: not open; changed under disk.mu
-	broken     bool      // an operation has failed; true until Reset
+	path       string      // of its first operation
+	pool       *workerPool // of that path
+	file       *openFile   // nil: not open; changed under disk.mu
+	broken     bool        // an operation has failed; true until Reset
 	active     bool
 	head, tail *job
 	next       *opQueue // in readyQueues
@@ -57,19 +58,21 @@ func (j *job) isContiguous(last *job) bool {
 // bufferLazily keeps a lazy write in memory if no earlier operation is pending. It returns false
 // if the write has to be queued.
 func (l *opQueue) bufferLazily(op *env.Disk) bool {
-	return !l.active && !l.broken && l.file != nil && op.After == 0 && l.file.bufferWrite(op.Data, op.Off)
+	isUsable := !l.active && !l.pool.dir.isAbandoned.Load() // otherwise a worker may still use the queue
+	return isUsable && !l.broken && l.file != nil && op.After == 0 && l.file.bufferWrite(op.Data, op.Off)
 }
 
 // openFile is an open file. It stays open while its queue or a reply that sends a range of it
 // needs it.
 type openFile struct {
 	lazyFile
+	dir  *logDir
 	refs atomic.Int32 // one for the queue, and one for each range being sent
 }
 
 // unpin closes the file when it is no longer used.
 func (p *openFile) unpin() error {
-	if p.refs.Add(-1) > 0 {
+	if p.refs.Add(-1) > 0 || p.dir.isAbandoned.Load() {
 		return nil
 	}
 	return p.Close()

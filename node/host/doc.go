@@ -17,6 +17,7 @@
 //   - conn is a connection with its reader and its writer (the files conn_*.go). They also carry out TLS
 //     and SASL (conn_authenticate.go, conn_login.go), with the settings of package security.
 //   - disk carries out the disk operations of one machine (the files disk*.go).
+//   - logDir is a log directory, with workers and open files of its own (log_dirs.go).
 //   - ObjectStore carries out operations on the object store (store.go). See package objectstore.
 //   - Monitor gets health and metrics from the machines (monitor.go, metrics.go), for package endpoint.
 //   - FileSystem is the layer below: osFileSystem in production, and a fileCache on top of it that

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // fileCache is a FileSystem that limits the number of open files. Its users can have any number of
@@ -21,6 +22,8 @@ type fileCache struct {
 	FileSystem
 	maxOpen int
 	log     rareLog
+
+	retrying atomic.Int32 // operations that wait for a file descriptor
 
 	renames sync.Mutex // serializes Rename and Remove of files in the cache
 

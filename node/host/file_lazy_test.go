@@ -33,7 +33,7 @@ func (b *diskFixture) runOneByOne(ops ...env.Disk) string {
 	for _, op := range ops {
 		for busy := true; busy; runtime.Gosched() {
 			b.disk.mu.Lock()
-			busy = b.disk.workers > b.disk.waiting
+			busy = b.disk.workers > b.disk.pools[0].waiting
 			b.disk.mu.Unlock()
 		}
 		all = append(all, b.run(op)...)
@@ -60,7 +60,7 @@ func TestLazyWritesAreOneCallWhenTheirFileIsUsed(t *testing.T) {
 		"close": func(b *diskFixture, f env.FileID) string {
 			return outcomes(b.run(env.Disk{Kind: env.Close, File: f}))
 		},
-		"pass": func(b *diskFixture, _ env.FileID) string { b.disk.lazyFiles.flushAll(); return "ok" },
+		"pass": func(b *diskFixture, _ env.FileID) string { b.disk.pools[0].lazyFiles.flushAll(); return "ok" },
 		"write elsewhere": func(b *diskFixture, f env.FileID) string {
 			return outcomes(b.run(lazy(f, 100, "z")))
 		},
@@ -116,7 +116,7 @@ func TestFilesThatLostCompletedWritesAcceptNoMore(t *testing.T) {
 	m, b, f := newLazyFixture(t)
 	expect(t, b.runOneByOne(lazy(f, 2, "cd")), "ok")
 	failOnce(m, "write", syscall.ENOSPC)
-	b.disk.lazyFiles.flushAll()
+	b.disk.pools[0].lazyFiles.flushAll()
 	got := b.run(read(f), syncOf(f), reset(f), lazy(f, 4, "ef"), reset(f), syncOf(f))
 	expect(t, outcomes(got), "ok io ok io ok io")
 	expect(t, string(got[0].Data), "ab")

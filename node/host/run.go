@@ -19,6 +19,8 @@ type host struct {
 	start       time.Time
 	listeners   []boundListener
 	runners     []*runner
+	dirs        []*logDir
+	otherFiles  FileSystem // for paths outside of dirs
 	conns       *connections
 	rates       connectionRates
 	nodeRates   connectionRates // for the addresses of nodes, see acceptQueues
@@ -76,6 +78,7 @@ func Run(ctx context.Context, cfg Config, machines []env.Machine) error {
 	if cfg.Monitor != nil {
 		cfg.Monitor.host.Store(h)
 	}
+	defer h.keepLocks()
 	defer h.watchSteps()()
 	for _, r := range h.runners {
 		h.machines.Go(r.runLabelled)
@@ -104,6 +107,7 @@ func newHost(cfg Config, listeners []boundListener, machines []env.Machine) *hos
 	for _, l := range listeners {
 		h.handshakeSlots[l.Name] = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))
 	}
+	h.dirs, h.otherFiles = newLogDirs(cfg)
 	h.dialContext, h.cancelDials = context.WithCancel(context.Background())
 	for i, m := range machines {
 		h.runners = append(h.runners, newRunner(h, i, m))

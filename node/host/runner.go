@@ -38,7 +38,7 @@ func newRunner(h *host, index int, m env.Machine) *runner {
 	return &runner{
 		host: h, index: index, machine: m, mailbox: mailbox,
 		out:       env.NewOutbox(index),
-		disk:      newDisk(h.cfg.FileSystem, mailbox, h.cfg.DiskWorkers),
+		disk:      newDisk(h.otherFiles, mailbox, h.cfg.DiskWorkers, h.dirs...),
 		conns:     map[env.ConnID]*conn{},
 		dialing:   map[env.ConnID]context.CancelFunc{},
 		probes:    map[uint64]chan<- any{},
@@ -147,6 +147,9 @@ func (r *runner) deliver(ev env.Event) {
 	case probeRequest:
 		r.probes[ev.ID] = ev.results
 		r.step(ev.Probe)
+		return
+	case dirAbandoned:
+		r.disconnectReaders(ev.dir)
 		return
 	case dialedConn:
 		r.dialSucceeded(ev)

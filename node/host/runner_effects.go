@@ -11,6 +11,8 @@ func (r *runner) perform(e env.Effect) {
 	switch e := e.(type) {
 	case *env.Disk:
 		r.disk.submit(e)
+	case env.AbandonDir:
+		r.host.abandon(e.Dir)
 	case *env.Store:
 		r.store(e)
 	case env.Dial:
@@ -89,7 +91,9 @@ func (r *runner) onConn(id env.ConnID, do func(*conn)) {
 // reply queues a reply. It keeps the files open from which it sends ranges. If one of them is not
 // open, the connection is closed.
 func (r *runner) reply(e *env.Reply) {
-	r.host.buffers.put(e.Frame)
+	if !r.host.hasLateCalls() {
+		r.host.buffers.put(e.Frame)
+	}
 	c := r.conns[e.Conn]
 	if c == nil {
 		return

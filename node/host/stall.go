@@ -39,7 +39,7 @@ type stallWatch struct {
 }
 
 // watchSteps starts to look for machines that do not finish a step. It logs their stack, and tells
-// machine 0, which then lets other nodes take over. The result ends it.
+// machine 0, which then lets other nodes take over. It also looks for stalled disks. The result ends it.
 func (h *host) watchSteps() (stop func()) {
 	quit, ended := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -58,6 +58,9 @@ func (h *host) watchSteps() (stop func()) {
 			}
 			for i := range watches {
 				watches[i].check()
+			}
+			for _, dir := range h.dirs {
+				h.checkStall(dir)
 			}
 		}
 	}()

@@ -3,6 +3,7 @@
 //
 //	Set             which directories exist, their ids, which are offline   meta.properties
 //	SpaceMonitor    how much room their disks have                          odradek-reserve
+//	StallMonitor    whether their disks respond
 //	Manifests       which logs they must contain                            odradek-manifest
 //	StorageMark     whether they are older copies                           in the manifest
 //	OldJournals     the records that an earlier process left in journals    odradek-journal-*

@@ -13,6 +13,7 @@ import (
 type Manager struct {
 	Set       *Set
 	Space     *SpaceMonitor
+	Stalls    *StallMonitor
 	Manifests *Manifests
 	Mark      *StorageMark
 	Journals  *OldJournals
@@ -28,6 +29,10 @@ type Listener interface {
 	DirOffline(dir, reason string)
 	// SpaceChanged is called when the free space of a directory has reached another level.
 	SpaceChanged(dir string, level Space)
+	// StallChanged is called when the disk of a directory stops responding, or responds again.
+	StallChanged(dir string, isStalled bool)
+	// IsRequired reports whether the node would stop without a directory, although others are online.
+	IsRequired(dir string) bool
 	// JournalsReplayed is called when the old journals of a directory no longer keep logs from being opened.
 	JournalsReplayed(dir string)
 }
@@ -44,6 +49,7 @@ func NewManager(node *local.Node, listener Listener) *Manager {
 	return &Manager{
 		Set:       set,
 		Space:     &SpaceMonitor{node: node, set: set, onChange: listener.SpaceChanged},
+		Stalls:    &StallMonitor{node: node, set: set, listener: listener},
 		Manifests: manifests,
 		Mark:      mark,
 		Journals:  journals,

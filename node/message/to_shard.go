@@ -17,8 +17,8 @@ type Shard interface {
 	Replay(Change)
 	// DescribeConfigs returns configurations with their dynamic values.
 	DescribeConfigs(*kmsg.DescribeConfigsRequest) kmsg.Response
-	// DiskStalled reports whether disk operations of the shard are overdue.
-	DiskStalled() bool
+	// SlowDirs returns the log directories in which disk operations of the shard are overdue.
+	SlowDirs() []string
 	// LogEnds returns the ends of those logs that the shard has, once they are open.
 	LogEnds([]meta.PartitionKey) []meta.LogEnd
 	// SetMetadataStale sets whether clients must get their metadata from other nodes.
@@ -47,11 +47,11 @@ func (q DescribeConfigsRequest) Serve(s Shard, _ int, reply func(kmsg.Response))
 	reply(s.DescribeConfigs(q.Req))
 }
 
-// DiskCheckRequest asks a shard whether its disks respond.
+// DiskCheckRequest asks a shard for the log directories whose disks do not keep up.
 type DiskCheckRequest struct{}
 
 // Serve replies at once. A shard that hangs does not reply.
-func (DiskCheckRequest) Serve(s Shard, _ int, reply func(bool)) { reply(!s.DiskStalled()) }
+func (DiskCheckRequest) Serve(s Shard, _ int, reply func([]string)) { reply(s.SlowDirs()) }
 
 // LogEndsRequest asks a shard for the ends of those of these logs that it has.
 type LogEndsRequest struct{ Keys []meta.PartitionKey }

@@ -23,7 +23,7 @@ const (
 // fullDirsTag is the tagged field of records with FullDirs.
 const fullDirsTag = 20050
 
-// FullDirs are the log directories of a broker whose disks are full.
+// FullDirs are the log directories of a broker whose disks are full, or stalled: both take no records.
 type FullDirs struct {
 	Scarce    []env.UUID // take no records of clients
 	Exhausted []env.UUID // those of Scarce that take no records of coordinators either

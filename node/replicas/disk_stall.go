@@ -6,6 +6,10 @@ import (
 	"odradek/node/storage"
 )
 
+// maxStall is how long a log may wait for its disk before other replicas take over the partitions of its directory.
+// Shorter stalls are normal while the kernel writes back its cache.
+const maxStall = 5 * time.Second
+
 // diskStall measures for how long a log has been waiting for its disk.
 type diskStall struct {
 	ackLimit int64 // of the log at the last tick

@@ -47,9 +47,12 @@ func (s *Set) startPeriodicWork() {
 // tickPartitions lets active replicas check their followers, and delete what their leaders have
 // deleted.
 func (s *Set) tickPartitions() {
-	s.diskStall = 0
+	s.slowDirs = nil
 	for r := range s.active.openLogs() {
-		s.diskStall = max(s.diskStall, r.stall.measure(r.log))
+		isSlow := r.stall.measure(r.log) >= cmp.Or(s.Out.Knobs.DiskStall, maxStall)
+		if isSlow && !slices.Contains(s.slowDirs, r.files.dir.Path) {
+			s.slowDirs = append(s.slowDirs, r.files.dir.Path)
+		}
 	}
 	for _, r := range s.active.all() {
 		s.countProducers(r)

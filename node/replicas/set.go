@@ -69,8 +69,8 @@ type Set struct {
 	repairer     repairer
 	cleaner      cleaner
 	tiering      *tiering
-	diskStall    time.Duration // the longest time for which a log has been waiting for its disk
-	expiryCheck  int64         // time of the last expireProducers, in ms; 0: there was none
+	slowDirs     []string // see SlowDirs
+	expiryCheck  int64    // time of the last expireProducers, in ms; 0: there was none
 }
 
 // Owner is the shard that a Set belongs to.
@@ -139,8 +139,8 @@ func (s *Set) IsFull(dir string) bool { return s.dirs.isFull(dir) }
 // IsCordoned reports whether a log directory is closed for new replicas (KIP-1066).
 func (s *Set) IsCordoned(d *logdir.Dir) bool { return s.dirs.isCordoned(d) }
 
-// DiskStall returns for how long a log has been waiting for its disk.
-func (s *Set) DiskStall() time.Duration { return s.diskStall }
+// SlowDirs returns the log directories in which a log has waited for its disk for maxStall.
+func (s *Set) SlowDirs() []string { return s.slowDirs }
 
 // Get returns the replica of a partition, or nil.
 func (s *Set) Get(key meta.PartitionKey) *Replica { return s.replicas.byKey[key] }

@@ -27,6 +27,7 @@ type Params struct {
 	MinISR      int   // min.insync.replicas
 
 	// These have no effect with one broker.
+	LogDirTimeout      time.Duration `json:",omitzero"` // odradek.log.dir.timeout.ms; 0: the default
 	SessionTimeout     time.Duration // broker.session.timeout.ms
 	MaxReplicaLag      time.Duration // replica.lag.time.max.ms
 	MaxFetchWait       time.Duration // replica.fetch.wait.max.ms
@@ -98,6 +99,9 @@ func (k Params) Settings(node int) []config.Setting {
 	}
 	if k.OpenAtStart > 0 {
 		all = append(all, Number("odradek.open.at.start", k.OpenAtStart-1))
+	}
+	if k.LogDirTimeout > 0 {
+		all = append(all, Millis("odradek.log.dir.timeout.ms", k.LogDirTimeout))
 	}
 	if k.IdleTimeout > 0 {
 		all = append(all, Millis("log.max.idle.ms", k.IdleTimeout))

@@ -57,7 +57,8 @@ func (k Params) TopicConfigs(c cluster.Params) []string {
 type Outage struct {
 	Node     int  // index of a broker, modulo their count
 	Dir      int  // number of its log directory, from 1, modulo their count
-	IsFull   bool // the directory fills up; otherwise it fails
+	IsFull   bool // the directory fills up
+	Hangs    bool `json:",omitzero"` // the directory hangs; with neither of the two it fails
 	Restarts bool // the process of the node is replaced during the fault
 }
 

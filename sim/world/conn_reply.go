@@ -24,7 +24,9 @@ type outgoingReply struct {
 // reply queues a reply. It holds on to the files to which the reply refers, so that they can be
 // deleted meanwhile.
 func (b *mailbox) reply(r *env.Reply) {
-	overwrite(r.Frame)
+	if !b.process.diskQueue.hasLateOps() { // as node/host, which reuses no frame then
+		overwrite(r.Frame)
+	}
 	e := b.endpoint(r.Conn)
 	if e == nil || e.closing {
 		return

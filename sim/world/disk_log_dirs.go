@@ -3,7 +3,6 @@ package world
 import (
 	"bytes"
 	"slices"
-	"strings"
 
 	"odradek/faults"
 	"odradek/node/env"
@@ -15,8 +14,8 @@ var LogDirs = [...]string{DataDir, "/data2", "/data3"}
 
 // dirFaults is the state of a log directory with faults, which may overlap.
 type dirFaults struct {
-	failing, filling int   // numbers of faults
-	freeBytes        int64 // as Disk.freeBytes
+	failing, filling, hanging int   // numbers of faults
+	freeBytes                 int64 // as Disk.freeBytes
 }
 
 // LogDirs returns the log directories with which the disk was created.
@@ -46,9 +45,19 @@ func (d *Disk) AssignedLogDirOf(partition string, id env.UUID) string {
 	return d.LogDirOf(partition)
 }
 
-// IsFailing reports whether all operations in a log directory fail.
+// IsFailing reports whether the operations in a log directory fail or hang.
 func (d *Disk) IsFailing(dir string) bool {
-	return d.dirFaults[dir] != nil && d.dirFaults[dir].failing > 0
+	return d.isHanging(dir) || (d.dirFaults[dir] != nil && d.dirFaults[dir].failing > 0)
+}
+
+func (d *Disk) isHanging(dir string) bool {
+	return d.dirFaults[dir] != nil && d.dirFaults[dir].hanging > 0
+}
+
+// dirOf returns the directory below the root in which an operation is.
+func (d *Disk) dirOf(op *env.Disk) string {
+	name, _ := cutName(d.pathOf(op))
+	return "/" + name
 }
 
 // changeDirFaults begins (1) or ends (-1) a fault of a log directory.
@@ -65,6 +74,10 @@ func (d *Disk) changeDirFaults(f faults.Fault, change int) {
 		x.failing += change
 		return
 	}
+	if f.Kind == faults.DirHang {
+		x.hanging += change
+		return
+	}
 	x.filling += change
 	if x.filling == 0 {
 		x.freeBytes = 0
@@ -76,8 +89,7 @@ func (d *Disk) Do(op *env.Disk) *env.DiskDone {
 	if len(d.dirFaults) == 0 {
 		return d.execute(op)
 	}
-	name, _, _ := strings.Cut(strings.TrimPrefix(d.pathOf(op), "/"), "/")
-	x := d.dirFaults["/"+name]
+	x := d.dirFaults[d.dirOf(op)]
 	switch {
 	case x == nil:
 	case x.failing > 0:

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"slices"
 	"time"
 
 	"odradek/node/env"
@@ -19,6 +20,12 @@ type diskQueue struct {
 	incomplete map[env.OpID]bool      // not done yet
 	failed     map[env.OpID]bool
 	running    []*diskOp // ordered by their start
+
+	hung      []*hungOp // see disk_hang.go
+	stalled   []string  // directories for which the last env.DirStalled was the begin of a stall
+	abandoned []string  // directories
+
+	stallNotice time.Duration // from a hang to env.DirStalled; 0: not drawn yet
 }
 
 // fileKey identifies an open file of a process.
@@ -146,11 +153,13 @@ func (l *diskQueue) finish(d *diskOp) {
 			return
 		}
 	}
-	l.triggerAt(d)
+	if len(l.abandoned) == 0 || !slices.Contains(l.abandoned, n.disk.dirOf(d.op)) {
+		l.triggerAt(d)
+	}
 	if l.process.dead || (!d.isHeld && l.hang(d)) {
 		return
 	}
-	if !d.isHeld {
+	if !d.isHeld && !l.holdIfHanging(d) {
 		l.report(d, l.carryOut(d))
 	}
 	l.startReady()
@@ -198,7 +207,7 @@ func (l *diskQueue) startNext(d *diskOp) {
 // tearWrites leaves a random prefix of each running write, because the process dies.
 func (l *diskQueue) tearWrites() {
 	for _, d := range l.running {
-		if d.op.Kind == env.Write {
+		if d.op.Kind == env.Write && !slices.Contains(l.abandoned, l.process.node.disk.dirOf(d.op)) {
 			l.process.node.disk.tearWrite(d.op)
 		}
 	}

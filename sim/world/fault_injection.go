@@ -107,10 +107,13 @@ func (n *Node) injectFault(f faults.Fault) {
 	case faults.DiskFull:
 		n.changeFullFaults(1)
 		w.afterUnlessHealed(f.Until-w.now, func() { n.changeFullFaults(-1) })
-	case faults.DirFail, faults.DirFull:
+	case faults.DirFail, faults.DirFull, faults.DirHang:
 		disk := n.disk
 		disk.changeDirFaults(f, 1)
-		w.afterUnlessHealed(f.Until-w.now, func() { disk.changeDirFaults(f, -1) })
+		w.afterUnlessHealed(f.Until-w.now, func() {
+			disk.changeDirFaults(f, -1)
+			n.endHangs()
+		})
 	case faults.DiskSlow:
 		n.diskDelay += f.Delay
 		w.afterUnlessHealed(f.Until-w.now, func() { n.diskDelay -= f.Delay })
@@ -214,6 +217,7 @@ func (w *World) Heal() {
 		n.changeFullFaults(-n.fullFaults)
 		n.disk.failures, n.failsAfter = nil, 0
 		clear(n.disk.dirFaults)
+		n.endHangs()
 		n.disk.SetLimits(linuxLimits)
 		n.diskDelay, n.recordLag, n.metadataLag = 0, 0, 0
 		n.setDrift(0)
@@ -236,7 +240,7 @@ func mayStopNode(f faults.Fault) bool {
 		return !f.File.Target.IsOfPartition()
 	}
 	return slices.Contains([]faults.Kind{
-		faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate, faults.DirFail,
+		faults.EIOSync, faults.EIOWrite, faults.EIORead, faults.EIO, faults.EIOLate, faults.DirFail, faults.DirHang,
 	}, f.Kind)
 }
 

@@ -270,6 +270,7 @@ func (n *Node) TruncateLog(bit uint64) {
 // connections are notified, but after a power cut perhaps only much later.
 func (p *process) terminate(withoutPower bool) {
 	p.node.w.endedVersion = p.node.w.MetadataVersion()
+	p.diskQueue.endLateOps()
 	p.dead = true
 	p.node.process = nil
 	p.node.incarnation++
@@ -362,6 +363,8 @@ func (p *process) execute(b *mailbox, e env.Effect) {
 		p.connectionLimits = e
 	case env.ProbeResult:
 		p.probeResults = append(p.probeResults, e.Body)
+	case env.AbandonDir:
+		p.diskQueue.abandon(e.Dir)
 	case env.Ready:
 		p.ready, p.readyAt = true, p.node.w.now
 	case env.Stopped:

@@ -113,6 +113,9 @@ func (t *trace) event(item any) {
 		t.mix(31, x.ID, uint64(x.Kind))
 	case env.Stalled:
 		t.mix(23, uint64(x.Machine), boolNumber(x.Stalled))
+	case env.DirStalled:
+		t.mix(60, boolNumber(x.Stalled))
+		t.text(x.Dir)
 	default:
 		t.effect(item)
 	}
@@ -178,6 +181,9 @@ func (t *trace) effect(item any) {
 		t.mix(15, uint64(x.Conn), boolNumber(x.Reason != ""))
 	case env.LimitConnections: // only node/host applies these limits
 		t.mix(30)
+	case env.AbandonDir:
+		t.mix(61)
+		t.text(x.Dir)
 	case env.WakeAt:
 		t.mix(16, uint64(x.At))
 	case env.Send:

@@ -19,9 +19,10 @@ import (
 // A cluster that waits for the end of each fault would pass all other checks. So progress is checked during a fault
 // that does not end, when all replicas are in sync and nothing else can explain a delay:
 //
-//	a record in each partition -> a log directory fails or fills up -> records with acks=all, again and again
+//	a record in each partition -> a log directory fails, hangs or fills up -> records with acks=all, again and again
 //
-// Each partition with min.insync.replicas replicas outside that directory must acknowledge one.
+// Each partition with min.insync.replicas replicas outside that directory must acknowledge one. A directory
+// that hangs must not cost its broker the others.
 
 // Times since the begin of an outage.
 const (
@@ -57,6 +58,9 @@ func (d *Driver) CheckProgress(o workload.Outage) error {
 	plan := outagePlan(o)
 	expected, since := d.writableDuring(o), d.env.World.Now()+outageNoticed
 	d.env.World.ScheduleFaults(d.env.World.FromNow(plan))
+	if o.Hangs && expected != nil {
+		d.checkOtherDirsStayOnline(o, plan)
+	}
 	if !d.env.World.RunUntil(progressTimeout, func() bool { return len(waitsFor(expected, since)) == 0 }) {
 		t := waitsFor(expected, since)[0]
 		d.env.ReportError(
@@ -64,6 +68,25 @@ func (d *Driver) CheckProgress(o workload.Outage) error {
 			t.Topic, t.Index, progressTimeout, plan.OneLine(), d.leaderAndISR(t))
 	}
 	return nil
+}
+
+// checkOtherDirsStayOnline waits until a directory that hangs is offline in the metadata. Its broker must not be fenced
+// in the meantime, unless it restarts.
+func (d *Driver) checkOtherDirsStayOnline(o workload.Outage, plan faults.Plan) {
+	w, k := d.env.World, d.env.Conditions.Cluster
+	if k.LogDirs < 2 || o.Restarts {
+		return
+	}
+	broker := func() *meta.Broker { return w.NewestImage().Broker(int32(o.Node) + 1) }
+	before, inUse := len(broker().LogDirs), d.env.Nodes[o.Node].Disk().LogDirs()[(o.Dir-1)%k.LogDirs]
+	w.RunUntil(progressTimeout, func() bool { return broker().Fenced || len(broker().LogDirs) < before })
+	switch {
+	case broker().Fenced:
+		d.env.ReportError("hung-dir-fences-broker: broker %d was fenced during %q", o.Node+1, plan.OneLine())
+	case len(broker().LogDirs) == before && d.env.Nodes[o.Node].IsStalled(inUse):
+		d.env.ReportError("hung-dir-stays-online: broker %d still has %s after %v of %q",
+			o.Node+1, inUse, progressTimeout, plan.OneLine())
+	}
 }
 
 // leaderAndISR describes a partition according to the newest metadata.
@@ -81,6 +104,9 @@ func outagePlan(o workload.Outage) faults.Plan {
 	plan := faults.Plan{{Kind: faults.DirFail, On: o.Node, Bit: uint64(o.Dir - 1), Until: time.Hour}}
 	if o.IsFull {
 		plan[0].Kind = faults.DirFull
+	}
+	if o.Hangs {
+		plan[0].Kind = faults.DirHang
 	}
 	if o.Restarts {
 		plan = append(plan, faults.Fault{Kind: faults.Crash, On: o.Node, At: outageRestart, Delay: time.Millisecond})
