@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"odradek/node/config"
 	"odradek/node/env"
@@ -235,6 +236,10 @@ func (d *decision) checkDamage() error {
 func (d *decision) restore(r *meta.PartitionRecord, outcome *Partition) {
 	outcome.Outcome = Restored
 	d.skipDamage(meta.PartitionKey{Topic: r.TopicID, Index: r.PartitionID}, outcome)
+	isDisabled, _ := d.image.Configs(meta.ResourceTopic, outcome.Topic).Get("remote.log.copy.disable")
+	if outcome.Remote.Kind == meta.Backup && strings.EqualFold(strings.TrimSpace(isDisabled), "true") {
+		outcome.Remote = meta.RemoteLog{Version: d.plan.Log.Offset} // the old leader was about to drop it
+	}
 	if l := &outcome.Remote; !l.IsRestored || l.End() < l.RestoredEnd {
 		l.IsRestored, l.RestoredEnd = true, l.End()
 	}

@@ -49,7 +49,7 @@ func (a *activeReplicas) removeIdle(removed func(*Replica)) {
 // isIdle reports whether periodic work has nothing to do until something happens to the replica.
 func (r *Replica) isIdle() bool {
 	p, l := r.partition, r.log
-	isAlone := len(p.State().Replicas) == 1
+	isAlone := len(p.State().Replicas) == 1 && !p.NeedsRestore() // periodic work repeats a restore that has failed
 	switch {
 	case !r.state.isInService():
 		return true

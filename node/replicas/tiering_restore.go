@@ -2,7 +2,6 @@ package replicas
 
 import (
 	"cmp"
-	"errors"
 
 	"odradek/node/env"
 	"odradek/node/meta"
@@ -55,7 +54,7 @@ func (j *tieringJob) restore() error {
 		return nil
 	case r.remote.Kind == meta.Tiered:
 		return j.continueTiered()
-	case j.hasOtherKind():
+	case j.hasOtherKind() && r.topic.config.Tiering.IsCopyDisabled: // other configs drop it after the download
 		return j.drop()
 	}
 	return j.downloadBackup()
@@ -75,11 +74,16 @@ func (j *tieringJob) restartLog(start int64, known *producers.State) error {
 	})
 }
 
-// continueTiered lets the local log begin at the end of the remote one.
+// continueTiered lets the local log begin at the end of the remote one. It needs the producers from the store.
 func (j *tieringJob) continueTiered() error {
 	r := j.r
-	known, err := j.tiering.logOf(r, r.remote, j.t).Producers()
-	if errors.Is(err, env.ErrCancelled) {
+	var known *producers.State
+	remote := j.tiering.logOf(r, r.remote, j.t)
+	err := remote.Repeat(func() (err error) {
+		known, err = remote.Producers()
+		return err
+	})
+	if err != nil && !tier.IsDamage(err) {
 		return err
 	}
 	if err != nil {

@@ -56,18 +56,28 @@ func (d *Download) Run() error {
 }
 
 // read returns the records from an offset on.
-func (d *Download) read(from int64) (Records, error) {
-	t := d.Log.Task
-	for attempt := 1; ; attempt++ {
-		r, err := d.Log.Read(from, math.MaxInt64)
+func (d *Download) read(from int64) (r Records, err error) {
+	err = d.Log.Repeat(func() (err error) {
+		r, err = d.Log.Read(from, math.MaxInt64)
 		if err == nil && r.End <= from {
 			err = ErrDamaged
 		}
+		return err
+	})
+	return r, err
+}
+
+// Repeat calls a function that reads a Log with a Task, until it succeeds or has had its attempts. It pauses between
+// them, because the cache keeps an error for a while.
+func (l *Log) Repeat(read func() error) error {
+	t := l.Task
+	for attempt := 1; ; attempt++ {
+		err := read()
 		if err == nil || attempt == downloadAttempts || errors.Is(err, env.ErrCancelled) {
-			return r, err
+			return err
 		}
-		if err := d.Log.Client.Machine.Sleep(t, cmp.Or(t.Out().Knobs.StorePause, failurePause)); err != nil {
-			return r, err
+		if err := l.Client.Machine.Sleep(t, cmp.Or(t.Out().Knobs.StorePause, failurePause)); err != nil {
+			return err
 		}
 	}
 }

@@ -106,5 +106,9 @@ func (l *Log) Producers() (*producers.State, error) {
 	if err != nil {
 		return nil, err
 	}
-	return producers.Decode(done.Data)
+	known, err := producers.Decode(done.Data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w: %w", KeyOf(l.Key, segment), ErrDamaged, err)
+	}
+	return known, nil
 }

@@ -310,3 +310,34 @@ func TestABackupDoesNotBringBackAKeyAfterAMissedTombstone(t *testing.T) {
 	c.restart(n)
 	c.expectValues(values)
 }
+
+func TestARestoredLogWaitsForItsProducersWhileTheStoreFails(t *testing.T) {
+	c := newTieredCluster(t, allReplicas)
+	batch := c.idempotentBatch("once")
+	c.produceBatch(batch)
+	c.runFor(uploadTime)
+	c.stopAll()
+	store := c.w.Store
+	fail := func() { store.Outage, store.OutagePrefix = world.ErrStoreUnavailable, "topics/" }
+	if err := c.tryRestore(false, fail); err != nil {
+		t.Fatal(err)
+	}
+	store.Outage = nil
+	restored := c.lastNode()
+	restored.runFor(uploadTime)
+	restored.produceBatch(batch)
+	restored.expectValues(append([]string{"once"}, restored.upload(1)...))
+}
+
+func TestARestoreReturnsTheBackupOfATopicThatIsNoLongerCompacted(t *testing.T) {
+	c := newRackCluster(t, storeSettings...)
+	c.create([]int32{3})
+	c.configure("cleanup.policy=compact")
+	c.produceKey("key", []byte("value"))
+	c.runFor(uploadTime)
+	c.w.Nodes()[2].Kill() // it would drop the backup
+	c.runFor(20 * time.Second)
+	c.configure("cleanup.policy=delete")
+	c.runFor(uploadTime)
+	c.restore(false).expectValues([]string{"value"})
+}
