@@ -27,21 +27,21 @@ type run struct {
 	w       *world.World
 	params  campaign.Params
 	plan    faults.Plan
-	clients *driver.Driver
+	clients *driver.Driver // of the present generation
 
+	operator *campaign.Operator
 	budget   *campaign.LossBudget
 	disaster *campaign.Disaster // nil: the workload has not started
 }
 
 // play runs all phases. The error says what did not finish.
 func (r *run) play() error {
-	if err := r.clients.Setup(); err != nil {
+	if err := r.startGeneration(); err != nil {
 		return err
 	}
-	operator := campaign.StartOperator(r.w, r.plan, r.clients)
-	r.disaster = campaign.StartDisaster(r.w, r.params, operator)
-	r.w.Changer = campaign.NewChanger(r.w, r.params, r.clients)
-	r.w.ScheduleFaults(r.w.FromNow(r.plan))
+	if err := r.playRestores(r.params.Workload.Restores.After); err != nil {
+		return err
+	}
 	if err := r.clients.Work(); err != nil {
 		return err
 	}
@@ -50,7 +50,8 @@ func (r *run) play() error {
 	if r.params.Campaign.ExceedsGuarantees() {
 		r.clients.ElectUnclean()
 	}
-	err := inOrder(r.disaster.Wait, r.clients.WaitIdle, operator.Wait, r.clients.WaitInSync, r.clients.BeforeRestart)
+	err := inOrder(
+		r.disaster.Wait, r.clients.WaitIdle, r.operator.Wait, r.clients.WaitInSync, r.clients.BeforeRestart)
 	if err != nil {
 		return fmt.Errorf("after the faults ended, %w", err)
 	}
@@ -69,7 +70,7 @@ func (r *run) play() error {
 		return r.clients.CheckProgress(r.params.Outage)
 	}
 	return r.clients.CheckRestore(func(destroyed func()) (*meta.Image, error) {
-		return campaign.Restore(operator, r.params, destroyed)
+		return campaign.Restore(r.operator, r.params, destroyed)
 	})
 }
 

@@ -51,8 +51,8 @@ func Run(seed uint64, o RunOptions) Verdict {
 	w := o.newWorld(seed, &r.params)
 	defer w.Close()
 	r.w, r.clients = w, driver.NewDriver(w, k.Workload, k.Conditions(), plan)
-	defer r.clients.Close()
-	v := Verdict{Seed: seed, Params: k, Plan: plan, History: r.clients.History()}
+	defer func() { r.clients.Close() }()
+	v := Verdict{Seed: seed, Params: k, Plan: plan}
 	r.budget = campaign.NewLossBudget(w, k, r.clients)
 	w.OnFault = func(f faults.Fault) {
 		v.Faults++
@@ -76,7 +76,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	if w.Inspector != nil {
 		v.Coverage = w.Inspector.Coverage()
 	}
-	v.Result = r.clients.Check()
+	v.History, v.Result = r.clients.History(), r.clients.Check()
 	switch {
 	case w.Crash() != nil:
 		v.Outcome, v.Reason = Crashed, w.Crash().Error()

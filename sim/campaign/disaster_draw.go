@@ -41,7 +41,7 @@ func (k Params) canLoseQuorum() bool {
 // no other storage.
 func (k Params) mayGetDisaster() bool {
 	return k.Campaign == Default && k.Faults && k.canLoseQuorum() && !k.Losses.AllowLoss() && !k.SameDamage &&
-		k.Disaster.Times == 0
+		k.Disaster.Times == 0 && !k.Workload.HasRestores()
 }
 
 // drawRareRestore gives all voters an old copy of their metadata in some runs that may get a disaster, unless a

@@ -29,6 +29,13 @@ func (f Forced) Check(c Campaign) error {
 	if name, reason := f.conflict(f.drawBase(c, baseStream(0)).Conditions()); name != "" {
 		return fmt.Errorf("--%s has no effect in the campaign %v: %s; remove it, or --campaign", name, c, reason)
 	}
+	for _, w := range workload.Options() {
+		for _, other := range w.Excludes {
+			if slices.Contains(f.Workloads, w.Name) && slices.Contains(f.Workloads, other) {
+				return fmt.Errorf("a run cannot have both --%s and --%s; remove one of them", w.Name, other)
+			}
+		}
+	}
 	return nil
 }
 
@@ -155,6 +162,9 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	if k.Faults && !k.Campaign.ExceedsGuarantees() {
 		plan = append(plan, drawAcksAndStalls(env.RandStream(seed, 0, "acknowledgements and stalls"), k)...)
 		plan = append(plan, drawShareFaults(env.RandStream(seed, 0, "faults of share groups"), k)...)
+	}
+	if k.Faults && k.Workload.Unclean.IsUsed && k.Conditions().KeepsStorage() {
+		plan = append(plan, drawUncleanElections(env.RandStream(seed, 0, "unclean elections"), k)...)
 	}
 	if k.Campaign == DamageFiles && k.Losses.HealthyNode == 0 {
 		plan = withRestoredSegments(env.RandStream(seed, 0, "restored segments"), k, plan)

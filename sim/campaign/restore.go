@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -19,52 +20,32 @@ import (
 // restoreTimeout limits the command, and the start of the restored nodes.
 const restoreTimeout = time.Minute
 
-// Restore destroys all nodes, calls destroyed, and follows "Restore a cluster" in docs/tiered_storage.md. It returns
-// the metadata with which the new cluster has begun.
+// restore is an operator who follows "Restore a cluster" in docs/tiered_storage.md.
+type restore struct {
+	*Recovery
+	request recovery.Request
+	accepts func(*meta.Image) bool // reports whether the operator may choose a checkpoint
+	result  tiered.Restored
+}
+
+// Restore destroys all nodes at the end of a run, calls destroyed, and restores the cluster, at times as a trial or on
+// other brokers. It returns the metadata with which the new cluster has begun.
 func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
-	w := o.w
-	w.Store.OnChange, w.OnAdvice = nil, nil
-	for _, n := range w.Nodes() {
-		n.Hold()
-		n.Wipe()
-	}
+	w, r := o.w, destroyCluster(o, k)
+	w.OnAdvice = nil
 	destroyed()
 	w.Store.FaultEvery = world.OneOf(w.Rand, 0, 20)
-	req := recovery.Request{Restore: true, Force: true, IsTrial: w.Rand.IntN(4) == 0}
-	if req.IsTrial { // requests of the old cluster may still take effect
+	r.request.IsTrial = w.Rand.IntN(4) == 0
+	if r.request.IsTrial { // requests of the old cluster may still take effect
 		w.Store.OnWrite = func(key string) error { return fmt.Errorf("trial-writes: it tries to change %s", key) }
 	}
 	if w.Rand.IntN(4) == 0 {
 		for id := range 1 + w.Rand.IntN(k.Cluster.Brokers) {
-			req.Brokers = append(req.Brokers, int32(id+1))
+			r.request.Brokers = append(r.request.Brokers, int32(id+1))
 		}
 	}
-	if k.Workload.Tiered.Damages > 0 {
-		damageBackup(w)
-	}
-	var plan *recovery.Plan
-	var image *meta.Image
-	r := &Recovery{Operator: o, Params: k, chosen: w.Nodes()[world.OneOf(w.Rand, k.Cluster.Voters()...)]}
-	r.runOnEach([]*world.Node{r.chosen}, func(t *env.Task, _ *world.Node, b *config.Broker) (err error) {
-		req.Config, req.Nonce = b, w.Rand.Uint32()
-		if req.Brokers != nil && b.IsBroker() && !slices.Contains(req.Brokers, b.NodeID) {
-			req.Brokers = append(req.Brokers, b.NodeID) // the command requires it
-		}
-		plan, err = o.restoreNode(t, req)
-		return err
-	}, func() {
-		image = meta.ImageFromSnapshot(plan.ClusterID, plan.Log.Offset, plan.Records)
-		w.Store.PutBack() // or else consumers would stop at a gap in the middle of a log
-		if w.OnRestore != nil {
-			w.OnRestore(image)
-		}
-		for _, n := range w.Nodes() {
-			n.Release()
-		}
-		r.isDone = true
-	})
-	if !w.RunUntil(restoreTimeout, func() bool { return r.isDone && w.AllUp() }) {
-		return nil, fmt.Errorf("the restored cluster does not start: %v", r.err)
+	if err := r.run(w.AllUp); err != nil {
+		return nil, err
 	}
 	w.RunFor(w.RandomDuration(0, 700*time.Millisecond)) // while it downloads
 	n := world.OneOf(w.Rand, w.Nodes()...)
@@ -74,7 +55,55 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 	}
 	w.RunFor(time.Second)
 	w.Store.FaultEvery = 0
-	return image, nil
+	return r.result.Image, nil
+}
+
+// RestoreAndContinue destroys all nodes during the faults, restores the cluster, and lets the operator add the voters.
+func RestoreAndContinue(o *Operator, k Params) (tiered.Restored, error) {
+	r := destroyCluster(o, k)
+	r.accepts = o.clients.CanContinueWith
+	if err := r.run(func() bool { return true }); err != nil {
+		return r.result, err
+	}
+	r.addVoters()
+	return r.result, nil
+}
+
+// destroyCluster gives all nodes empty disks, and keeps them from starting.
+func destroyCluster(o *Operator, k Params) *restore {
+	w := o.w
+	w.Store.OnChange = nil
+	for _, n := range w.Nodes() {
+		n.Hold()
+		n.Wipe()
+	}
+	return &restore{
+		Recovery: &Recovery{Operator: o, Params: k, chosen: w.Nodes()[world.OneOf(w.Rand, k.Cluster.Voters()...)]},
+		request:  recovery.Request{Restore: true, Force: true},
+		accepts:  func(*meta.Image) bool { return true },
+	}
+}
+
+// run repeats the command until it succeeds, starts all nodes, and waits for a condition.
+func (r *restore) run(hasStarted func() bool) error {
+	w := r.Operator.w
+	if r.Params.Workload.Tiered.Damages > 0 {
+		damageBackup(w)
+	}
+	r.runOnEach([]*world.Node{r.chosen}, r.runCommand, func() {
+		w.Store.PutBack() // or else consumers would stop at a gap in the middle of a log
+		if w.OnRestore != nil {
+			w.OnRestore(r.result.Image)
+		}
+		for _, n := range w.Nodes() {
+			n.Release()
+		}
+		r.isDone = true
+	})
+	if !w.RunUntil(restoreTimeout, func() bool { return r.isDone && hasStarted() }) {
+		return fmt.Errorf("the restored cluster does not start: %v", r.err)
+	}
+	return nil
 }
 
 // damageBackup damages some objects that the newest checkpoint names, and at times that checkpoint.
@@ -91,50 +120,61 @@ func damageBackup(w *world.World) {
 	}
 }
 
-// restoreNode is the command with --from URL. If objects are damaged, the operator follows the advice of its errors.
-func (o *Operator) restoreNode(t *env.Task, req recovery.Request) (plan *recovery.Plan, err error) {
+// runCommand is the command with --from URL. If objects are damaged, the operator follows the advice of its errors.
+func (r *restore) runCommand(t *env.Task, _ *world.Node, b *config.Broker) (err error) {
+	o, req := r.Operator, r.request
+	req.Config, req.Nonce = b, o.w.Rand.Uint32()
+	if req.Brokers != nil && b.IsBroker() && !slices.Contains(req.Brokers, b.NodeID) {
+		req.Brokers = append(slices.Clone(req.Brokers), b.NodeID) // the command requires it
+	}
 	req.Own, err = recovery.Read(t, req.Config)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	req.Store, err = o.readStore(t, req.Config)
+	req.Store, err = r.readStore(t, req.Config)
 	if err == nil {
 		err = req.Store.Verify(t, req.Config)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	plan, err = recovery.Decide(req)
+	plan, err := recovery.Decide(req)
 	if err != nil && strings.Contains(err.Error(), "--allow-missing") {
 		req.AllowsMissing, o.w.NothingDeleted = true, false
 		plan, err = recovery.Decide(req)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 	o.checkMissing(req, plan)
 	t.Out().Logf(env.Info, "%v", plan)
 	_, err = recovery.Apply(t, req.Config, plan, o.w.Rand)
-	return plan, err
+	r.result.Image = meta.ImageFromSnapshot(plan.ClusterID, plan.Log.Offset, plan.Records)
+	r.result.Checkpoint = req.Store.Checkpoint
+	return err
 }
 
 // readStore reads the newest checkpoint, or at times an earlier one.
-func (o *Operator) readStore(t *env.Task, b *config.Broker) (*recovery.Store, error) {
-	w, asOf := o.w, int64(math.MaxInt64)
+func (r *restore) readStore(t *env.Task, b *config.Broker) (*recovery.Store, error) {
+	w, asOf := r.Operator.w, int64(math.MaxInt64)
 	if head := tiered.Head(w.Store); head != nil && w.Rand.IntN(3) == 0 {
 		asOf = world.OneOf(w.Rand, head.All()...).Time
 	}
 	store, err := recovery.ReadStoreAsOf(t, b, asOf)
-	if !tier.IsDamage(err) {
-		return store, err
+	isDamaged := tier.IsDamage(err)
+	if isDamaged {
+		_, offered, _ := strings.Cut(err.Error(), "--as-of ")
+		if at, malformed := time.Parse(time.RFC3339, offered); malformed == nil {
+			store, err = recovery.ReadStoreAsOf(t, b, at.UnixMilli())
+		}
 	}
-	_, offered, _ := strings.Cut(err.Error(), "--as-of ")
-	at, malformed := time.Parse(time.RFC3339, offered)
-	if malformed != nil { // there is no intact checkpoint
+	if err == nil && store != nil && !r.accepts(store.Image) {
+		err = errors.New("the checkpoint is older than the topics")
+	}
+	if isDamaged && err != nil {
 		w.Store.PutBack()
-		return nil, err
 	}
-	return recovery.ReadStoreAsOf(t, b, at.UnixMilli())
+	return store, err
 }
 
 // checkMissing reports an error unless a plan lists exactly the records that the store lacks. The command does not read

@@ -25,7 +25,8 @@ const (
 // drawVoterUpdates selects updates of voters in a third of the runs that have faults, keep their storage, and can
 // replace a controller. A run with an administrator or an operator has their changes of voters instead.
 func (k *Params) drawVoterUpdates(rng *rand.Rand) {
-	hasOtherChanges := k.Workload.Management.Steps > 0 || k.Workload.Scaling != (workload.ScalingParams{})
+	hasOtherChanges := k.Workload.Management.Steps > 0 || k.Workload.Scaling != (workload.ScalingParams{}) ||
+		k.Workload.HasRestores()
 	if !k.Faults || !k.Conditions().KeepsStorage() || len(k.Cluster.Voters()) < 3 || hasOtherChanges {
 		return
 	}

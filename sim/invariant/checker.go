@@ -215,6 +215,7 @@ type partitionState struct {
 	original         *OriginalLog // nil: the topic is not compacted
 	wasCleaned       bool         // a replica has a batch that compaction has changed
 	mayLoseCommitted bool         // the guarantees do not cover the partition, see notePremises
+	followsUnclean   bool         // it is checked between its unclean elections, see unclean.go
 
 	model   *replication.Partition
 	decided meta.Partition // the last metadata that the model has got

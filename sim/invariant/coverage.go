@@ -20,6 +20,9 @@ const (
 	Compactions = "compacted log checked"
 	Purges      = "log without expired tombstones checked"
 
+	UncleanElections = "leader elected uncleanly"
+	UncleanLosses    = "committed records lost by an unclean election"
+
 	Uploads         = "records uploaded"
 	LocalDeletions  = "uploaded records deleted locally"
 	RemoteDeletions = "object deleted"

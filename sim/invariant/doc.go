@@ -34,7 +34,8 @@
 // disk, as a power cut would leave it, and takes the ISR and ELR from the newest metadata that any
 // node has replayed.
 //
-// After a restore from the object store the checks begin again, with the new cluster (restore.go).
+// After a restore from the object store the checks begin again, with the new cluster (restore.go). So do those
+// of a partition after an unclean election (unclean.go).
 //
 // The text of a violation begins with its name, for example "two-leaders: t-0: ...". Tests and the
 // minimizer compare these names.

@@ -77,6 +77,9 @@ func (x *Checker) checkState(n *world.Node, im *meta.Image, p *partitionState, s
 	old := p.current
 	p.current = &own
 	x.countChange(old, s)
+	if p.followsUnclean && old != nil && s.UncleanEpoch > old.UncleanEpoch {
+		x.noteUncleanElection(p, im.TopicByID(p.topic).RemoteLog(p.index))
+	}
 	switch {
 	case old != nil && s.LeaderEpoch < old.LeaderEpoch:
 		return p.violation("leader-epoch-fell", "%s after %s", formatState(s), formatState(old))

@@ -6,6 +6,7 @@ import (
 
 	"odradek/sim/exemption"
 	"odradek/sim/hostile"
+	"odradek/sim/workload/unclean"
 )
 
 // notePremises derives from the configs of a topic which invariants hold for one of its partitions. What a config
@@ -21,6 +22,8 @@ func (x *Checker) notePremises(p *partitionState, all map[string]string) {
 	}
 	flushMessages, _ := strconv.ParseInt(strings.TrimSpace(all["flush.messages"]), 10, 64)
 	isUnclean := strings.EqualFold(strings.TrimSpace(all["unclean.leader.election.enable"]), "true")
+	p.followsUnclean = isUnclean && strings.HasPrefix(p.name, unclean.FaultsTopic)
+	isUnclean = isUnclean && !p.followsUnclean
 	// The loss budget does not wait for the replicas of the hostile client's topics, which may be single ones.
 	isOutsideBudget := x.mayLoseRecords() && strings.HasPrefix(p.name, hostile.OwnPrefix)
 	isOutsideBudget = isOutsideBudget || p.name == "rot-0" // the workload damages all its replicas

@@ -161,7 +161,7 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 				"node %d has closed its log and takes it to end at %d, but it ends at %d", id(n), r.end, end)
 		}
 	}
-	if r.cutsBelowWatermark > 0 && !p.mayLoseCommitted {
+	if r.cutsBelowWatermark > 0 && !p.mayLoseCommitted && !p.hadUncleanElection() {
 		return p.violation("cut-below-high-watermark", "node %d has truncated committed records; its log ends at %d",
 			id(n), r.end)
 	}
@@ -186,7 +186,7 @@ func (x *Checker) checkReplica(n *world.Node, s *processView, r replicaView) err
 			"the log of node %d, which is in sync, begins at %d, but no records were deleted", id(n), r.start)
 	}
 	p.readOriginal(n, r.highWatermark)
-	if r.highWatermark > p.highestWatermark {
+	if r.highWatermark > p.highestWatermark && !p.isSuperseded(r) {
 		p.highestWatermark = r.highWatermark
 		if err := x.checkCommitted(p); err != nil {
 			return err

@@ -10,6 +10,7 @@ func (x *Checker) restored(im *meta.Image) {
 	*x = *newChecker(x.w, x.storageMayBeLost)
 	x.coverage, x.hadWrongMajority, x.isFinalized = old.coverage, old.hadWrongMajority, old.isFinalized
 	x.quorum = old.quorum // to it, the new cluster is a recovered log
+	x.wrongClocks, x.store = old.wrongClocks, old.store
 	x.count(Restores, true)
 	for t := range im.Topics() {
 		for i := range t.Partitions {

@@ -36,7 +36,7 @@ const (
 // drawModel adds a modelClient to a third of the runs with groups.
 func drawModel(k *Params, seed uint64, c Conditions) {
 	rng := env.RandStream(seed, 0, "group model")
-	if rng.IntN(3) > 0 || !k.HasGroups() || onlyWithAllMetadata(c) != "" {
+	if rng.IntN(3) > 0 || !k.HasGroups() || onlyWithAllMetadata(c) != "" || k.HasRestores() {
 		return
 	}
 	m := GroupModelParams{

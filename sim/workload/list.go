@@ -38,6 +38,7 @@ type List struct {
 	Scaling      ScalingParams    `json:",omitzero"`
 	Management   ManagementParams `json:",omitzero"`
 	Unclean      UncleanParams    `json:",omitzero"`
+	Restores     RestoreParams    `json:",omitzero"`
 }
 
 // definer is implemented by the fields of List.
@@ -49,6 +50,8 @@ type definition struct {
 	help string
 	// conflict returns why a run cannot have the workload, or "".
 	conflict func(Conditions) string
+	// excludes names earlier workloads that a run cannot have beside this one.
+	excludes []string
 	// draw sets the parameters in some seeds, or in all if always is true. It uses a random stream of its own, so
 	// that a new workload changes only the seeds that have it.
 	draw func(k *Params, seed uint64, c Conditions, always bool)
@@ -123,8 +126,9 @@ func (k Params) Optional() (names []string) {
 
 // Option describes a workload that only some runs have.
 type Option struct {
-	Name string
-	Help string // what a run with the workload has, for example "consumer groups"
+	Name     string
+	Excludes []string // the workloads that a run cannot have beside it
+	Help     string   // what a run with the workload has, for example "consumer groups"
 	// Conflict returns why a run cannot have the workload, or "".
 	Conflict func(Conditions) string
 }
@@ -133,7 +137,7 @@ type Option struct {
 func Options() (all []Option) {
 	for _, e := range entries {
 		if e.isOptional() {
-			all = append(all, Option{e.name, e.help, e.conflictWith})
+			all = append(all, Option{e.name, e.excludes, e.help, e.conflictWith})
 		}
 	}
 	return all
@@ -158,10 +162,15 @@ func onlyWithAllMetadata(c Conditions) string {
 // Draw adds the optional workloads of a seed, and those that forced names. It leaves out those that conflict with
 // the conditions, and in a small run all that are not forced.
 func (k *Params) Draw(seed uint64, c Conditions, forced []string) {
+	var excluded []string
+	isForced := func(name string) bool { return slices.Contains(forced, name) }
 	for _, e := range slices.Backward(entries) {
-		isForced := slices.Contains(forced, e.name)
-		if e.draw != nil && e.conflictWith(c) == "" && (isForced || !c.Small) {
-			e.draw(k, seed, c, isForced)
+		isAllowed := !c.Small && !slices.Contains(excluded, e.name) && !slices.ContainsFunc(e.excludes, isForced)
+		if e.draw != nil && e.conflictWith(c) == "" && (isForced(e.name) || isAllowed) {
+			e.draw(k, seed, c, isForced(e.name))
+		}
+		if !e.in(k).IsZero() {
+			excluded = append(excluded, e.excludes...)
 		}
 	}
 }

@@ -2,14 +2,14 @@ package workload
 
 import "odradek/node/env"
 
-// UncleanParams are the parameters of the election in package unclean.
+// UncleanParams are the parameters of the elections in package unclean.
 type UncleanParams struct {
 	IsUsed bool
 }
 
 func (UncleanParams) define() definition {
 	return definition{
-		help: "an unclean election, after which the old leader returns",
+		help: "unclean elections during the faults, and one after them",
 		conflict: func(c Conditions) string {
 			switch {
 			case c.Cluster.Brokers < 2 || (c.Cluster.Brokers < 3 && c.Cluster.Controllers == 0):

@@ -44,7 +44,9 @@ const (
 func (e *Env) NewClient(name string) *Client {
 	c := &Client{Env: e, Name: name, leaders: map[kafka.Partition]knownLeader{}, refreshedAt: -metadataMaxAge}
 	for _, n := range e.Nodes {
-		c.NodeClients = append(c.NodeClients, NewConn(e.World, n, name))
+		conn := NewConn(e.World, n, name)
+		conn.env = e
+		c.NodeClients = append(c.NodeClients, conn)
 	}
 	return c
 }
@@ -95,7 +97,7 @@ func (c *Client) SetLeaderStale(t kafka.Partition) {
 
 // refresh asks a random node for the leaders of all partitions of the run.
 func (c *Client) refresh() {
-	if c.metadataClient != nil || c.World.Now() < c.refreshedAt+metadataMinInterval {
+	if c.metadataClient != nil || c.HasEnded || c.World.Now() < c.refreshedAt+metadataMinInterval {
 		return
 	}
 	c.refreshedAt = c.World.Now()

@@ -26,6 +26,7 @@ var ErrTimeout = errors.New("no response in time")
 // needed.
 type Conn struct {
 	w       *world.World
+	env     *Env // after its End, nothing is sent or received; it may be nil
 	Node    *world.Node
 	Name    string
 	Timeout time.Duration
@@ -54,6 +55,9 @@ func NewConn(w *world.World, n *world.Node, name string) *Conn {
 // Send sends a request and calls done exactly once, with the response or an error. noReply is
 // for acks=0.
 func (c *Conn) Send(req kmsg.Request, noReply bool, done func(kmsg.Response, error)) {
+	if c.isAbandoned() {
+		return
+	}
 	if c.conn == nil {
 		var conn *world.Conn
 		conn = c.w.DialAs(c.From, c.Node, func(f []byte) { c.handleFrame(conn, f) }, func() {
@@ -79,6 +83,8 @@ func (c *Conn) Send(req kmsg.Request, noReply bool, done func(kmsg.Response, err
 	})
 }
 
+func (c *Conn) isAbandoned() bool { return c.env != nil && c.env.HasEnded }
+
 // closeError returns the error that pending requests get when the connection has ended.
 func closeError(c *world.Conn) error {
 	if !c.WasAccepted() {
@@ -89,7 +95,7 @@ func closeError(c *world.Conn) error {
 
 // handleFrame completes the oldest pending request with a response.
 func (c *Conn) handleFrame(conn *world.Conn, frame []byte) {
-	if conn != c.conn || len(c.order) == 0 {
+	if conn != c.conn || len(c.order) == 0 || c.isAbandoned() {
 		return
 	}
 	id := c.order[0]
@@ -105,7 +111,7 @@ func (c *Conn) handleFrame(conn *world.Conn, frame []byte) {
 
 // disconnected fails all pending requests of a connection that has ended.
 func (c *Conn) disconnected(conn *world.Conn, reason error) {
-	if conn != c.conn {
+	if conn != c.conn || c.isAbandoned() {
 		return
 	}
 	c.conn = nil

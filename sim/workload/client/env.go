@@ -30,6 +30,8 @@ type Env struct {
 	config     *config.Broker // see Setting
 	clocks     clockFaults
 	Stopped    bool      // clients start no new requests
+	HasEnded   bool      // clients do nothing any more, see End
+	Generation int       // how often the cluster was restored before its clients started
 	scripts    []*Script // that may be waiting
 
 	History   *checker.History
@@ -121,7 +123,7 @@ func (e *Env) MayHaveReloaded(was, is world.Tenure) bool {
 func (e *Env) HasStableLeaders() bool {
 	hasMoves := e.Params.Admin.ReassignEvery > 0 || e.Params.Scaling.Broker > 0
 	hasMoves = hasMoves || (e.Params.Moves.Pause > 0 && e.Conditions.Cluster.LogDirs > 1)
-	hasFaults := len(e.Plan) > 0 || e.Conditions.LosesQuorum
+	hasFaults := len(e.Plan) > 0 || e.Conditions.LosesQuorum || e.Params.HasRestores()
 	return !hasFaults && !hasMoves && !e.Params.IsLong()
 }
 

@@ -37,6 +37,9 @@ func (e *Env) StartScript(body func(*Script)) *Script {
 		s.IsDone = true
 	})
 	e.scripts = append(slices.DeleteFunc(e.scripts, func(old *Script) bool { return old.IsDone }), s)
+	if e.HasEnded {
+		s.stop()
+	}
 	s.Resume()
 	return s
 }

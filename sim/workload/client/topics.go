@@ -73,7 +73,8 @@ func (e *Env) CreateTopicWith(s *Script, name string, partitions int32, configs 
 // stop. After a crash of all nodes, none would be known to have them.
 func (e *Env) flushConfigs() []string {
 	n := e.Params.Formats.FlushMessages
-	mayCrash := len(e.Plan) > 0 || e.Conditions.EndsUncleanly || e.Conditions.LosesQuorum || e.Params.IsLong()
+	mayCrash := len(e.Plan) > 0 || e.Conditions.EndsUncleanly || e.Conditions.LosesQuorum || e.Params.IsLong() ||
+		e.Params.HasRestores()
 	if n == 0 || e.Exempts(exemption.UnsyncedRecords, mayCrash) {
 		return nil
 	}

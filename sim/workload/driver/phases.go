@@ -24,7 +24,7 @@ func (d *Driver) eachPhase(phase func(client.Phases) func() error) error {
 
 // Setup waits for the nodes and creates the topics.
 func (d *Driver) Setup() error {
-	if !d.env.World.RunUntil(client.SetupTimeout, d.env.World.AllUp) || !d.createTopics() {
+	if !d.env.World.RunUntil(client.SetupTimeout, d.env.World.AllUp) || (d.env.Generation == 0 && !d.createTopics()) {
 		return errors.New("the topics could not be created")
 	}
 	for _, name := range d.env.Params.Names() {
@@ -33,15 +33,19 @@ func (d *Driver) Setup() error {
 	return d.eachPhase(func(p client.Phases) func() error { return p.Setup })
 }
 
-// Work starts the clients, lets them work for Params.Length, and tells them to send no new requests.
-func (d *Driver) Work() error {
+// Start starts the clients.
+func (d *Driver) Start() {
 	for _, p := range d.phases {
 		if p.Start != nil {
 			p.Start()
 		}
 	}
 	d.startedAt = d.env.World.Now()
-	d.env.World.RunFor(d.env.Params.Length)
+}
+
+// Work lets the clients work until Params.Length after their start. Then they send no new requests.
+func (d *Driver) Work() error {
+	d.env.World.RunFor(d.startedAt + d.env.Params.Length - d.env.World.Now())
 	d.env.Stopped = true
 	isOver := d.env.World.Now() >= d.startedAt+d.env.Params.Length
 	return client.ErrorUnless(isOver, "the workload did not finish within the limit of events")

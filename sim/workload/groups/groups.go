@@ -58,10 +58,25 @@ func Phases(e *client.Env, log *logs.Workload, txns *txn.Workload, knownEnd func
 	return client.Phases{Start: gw.start, Finish: gw.finish}
 }
 
+// Names returns the names of the groups that commit offsets of the shared topics.
+func Names(k workload.GroupsParams) (all []string) {
+	for i := range k.Groups {
+		all = append(all, groupName(i))
+	}
+	for i := range k.OffsetClients {
+		all = append(all, offsetClientName(i))
+	}
+	return all
+}
+
+func groupName(i int) string { return "group-" + strconv.Itoa(i) }
+
+func offsetClientName(i int) string { return "alone-" + strconv.Itoa(i) }
+
 func (gw *groupWorkload) start() {
 	gw.startGroups()
 	for i := range gw.env.Params.Groups.OffsetClients {
-		gw.offsetClients = append(gw.offsetClients, gw.newOffsetClient("alone-"+strconv.Itoa(i)))
+		gw.offsetClients = append(gw.offsetClients, gw.newOffsetClient(offsetClientName(i)))
 	}
 }
 
@@ -83,11 +98,12 @@ func (gw *groupWorkload) startGroups() {
 			log:                gw.log,
 			txns:               gw.txns,
 			params:             k,
-			name:               "group-" + strconv.Itoa(i),
+			name:               groupName(i),
 			allPartitions:      gw.env.Partitions,
 			partitionsPerTopic: gw.env.Params.Partitions,
 			undisturbed:        undisturbed,
 			instances:          map[string]*staticInstance{},
+			lastMemberID:       gw.env.Generation << 20, // a restored group has the old members
 		}
 		gw.groups = append(gw.groups, g)
 		for j, k := range k.Members {

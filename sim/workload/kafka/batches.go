@@ -78,6 +78,8 @@ type CommittedLog struct {
 	Start, End int64
 	Records    []record.Record
 	Codecs     *record.Compressor
+
+	LastIdempotent record.Batch // the last batch with a producer id; nil: there is none
 }
 
 // LatestByKey returns the last record of each key.
@@ -109,6 +111,9 @@ func (l *CommittedLog) Add(p *kmsg.FetchResponseTopicPartition) {
 			if err == nil && isVisible && r.Offset >= l.End {
 				l.Records = append(l.Records, r)
 			}
+		}
+		if b.HasProducerID() {
+			l.LastIdempotent = b
 		}
 		l.End = b.NextOffset()
 	}

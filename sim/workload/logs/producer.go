@@ -68,7 +68,7 @@ func (p *producer) start() { p.step() }
 
 // step sends all batches that may be sent now and schedules the next step.
 func (p *producer) step() {
-	if p.Stopped && p.isIdle() {
+	if p.HasEnded || (p.Stopped && p.isIdle()) {
 		return
 	}
 	p.send()

@@ -29,7 +29,8 @@ const (
 
 // Phases returns what the clients do in a run.
 func Phases(e *client.Env) client.Phases {
-	return client.Phases{BeforeRestart: func() error { return runUncleanElection(e) }}
+	f := &followers{Env: e}
+	return client.Phases{Start: f.start, BeforeRestart: func() error { return runUncleanElection(e) }, Check: f.check}
 }
 
 // uncleanElection is the state of the workload. After an error its steps do nothing.
@@ -99,26 +100,16 @@ func (x *uncleanElection) send(p int32, req kmsg.Request) (resp kmsg.Response) {
 // createTopic creates the topic, and writes records to the replicas that stay in the ISR. It is compacted if the run
 // has a cleaner that starts soon.
 func (x *uncleanElection) createTopic(oldLeader, newLeader int) {
-	t := kmsg.CreateTopicsRequestTopic{Topic: uncleanTopic, NumPartitions: -1, ReplicationFactor: -1}
-	configs := []string{"unclean.leader.election.enable", "true", "min.insync.replicas", "1", "retention.ms", "-1",
-		"retention.bytes", "-1", "internal.segment.bytes", "1024", "min.cleanable.dirty.ratio", "0"}
+	configs := []string{"retention.ms", "-1", "retention.bytes", "-1", "internal.segment.bytes", "1024",
+		"min.cleanable.dirty.ratio", "0"}
 	if x.Compacted != nil {
 		configs = append(configs, "cleanup.policy", "compact,delete")
 	} else {
 		configs = append(configs, x.Params.TieredConfigs()...)
 	}
-	for c := range slices.Chunk(configs, 2) {
-		t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: c[0], Value: &c[1]})
-	}
-	for p := range int32(uncleanPartitions) {
-		replicas := []int32{int32(oldLeader) + 1, int32(newLeader) + 1}
-		if p == handoverPartition {
-			slices.Reverse(replicas)
-		}
-		t.ReplicaAssignment = append(t.ReplicaAssignment,
-			kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: p, Replicas: replicas})
-	}
-	req := &kmsg.CreateTopicsRequest{Version: 5, TimeoutMillis: 1000, Topics: []kmsg.CreateTopicsRequestTopic{t}}
+	replicas := slices.Repeat([][]int32{{int32(oldLeader) + 1, int32(newLeader) + 1}}, uncleanPartitions)
+	replicas[handoverPartition] = []int32{int32(newLeader) + 1, int32(oldLeader) + 1}
+	req := creationOf(uncleanTopic, configs, replicas)
 	x.await("the topic", func() bool {
 		x.client.Call(oldLeader, req)
 		im := x.World.NewestImage()
@@ -128,6 +119,20 @@ func (x *uncleanElection) createTopic(oldLeader, newLeader int) {
 	for p := range int32(uncleanPartitions) {
 		x.write(p, 1, 30)
 	}
+}
+
+// creationOf returns the request for a topic that allows unclean elections. configs has names and values in turn.
+func creationOf(name string, configs []string, replicas [][]int32) kmsg.Request {
+	t := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: -1, ReplicationFactor: -1}
+	configs = append(configs, "unclean.leader.election.enable", "true", "min.insync.replicas", "1")
+	for c := range slices.Chunk(configs, 2) {
+		t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: c[0], Value: &c[1]})
+	}
+	for p := range replicas {
+		t.ReplicaAssignment = append(t.ReplicaAssignment,
+			kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(p), Replicas: replicas[p]})
+	}
+	return &kmsg.CreateTopicsRequest{Version: 5, TimeoutMillis: 1000, Topics: []kmsg.CreateTopicsRequestTopic{t}}
 }
 
 // leader returns the index of the leader of a partition, or 0 if there is none.

@@ -1,0 +1,72 @@
+package sim
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"odradek/checker"
+	"odradek/sim/campaign"
+	"odradek/sim/workload/driver"
+)
+
+// generation is a cluster between two restores, with its clients.
+type generation struct {
+	clients      *driver.Driver
+	firstVersion int64 // of its metadata
+}
+
+// errWrongResult ends a run whose clients have seen something wrong. The Verdict has the details.
+var errWrongResult = errors.New("the clients of a generation have seen something wrong")
+
+// startGeneration creates the topics, and starts the clients and the faults.
+func (r *run) startGeneration() error {
+	if err := r.clients.Setup(); err != nil {
+		return err
+	}
+	if r.operator == nil {
+		r.operator = campaign.StartOperator(r.w, r.plan, r.clients)
+	}
+	r.disaster = campaign.StartDisaster(r.w, r.params, r.operator)
+	r.w.Changer = campaign.NewChanger(r.w, r.params, r.clients)
+	r.w.ScheduleFaults(r.w.FromNow(r.plan))
+	r.clients.Start()
+	return nil
+}
+
+// playRestores destroys and restores the cluster during the workload, as often as the parameters say. The faults go on
+// until the restored cluster has been read. Then the workload and the plan begin again.
+func (r *run) playRestores(lengths []time.Duration) error {
+	all := []generation{{clients: r.clients}}
+	for _, length := range lengths {
+		if !r.clients.AwaitBackup(length) {
+			return nil
+		}
+		r.annotate(checker.PowerCut, "all nodes and clients are destroyed")
+		if !r.clients.End() {
+			return errWrongResult
+		}
+		r.clients = r.clients.Successor()
+		r.w.Changer, r.operator = nil, campaign.StartOperator(r.w, r.plan, r.clients)
+		restored, err := campaign.RestoreAndContinue(r.operator, r.params)
+		if err != nil {
+			return err
+		}
+		origin := len(all) - 1
+		isLater := func(g generation) bool { return g.firstVersion > restored.Checkpoint.Version }
+		if later := slices.IndexFunc(all, isLater); later >= 0 {
+			origin = later - 1
+		}
+		all = append(all, generation{r.clients, restored.Image.Version()})
+		r.clients.Continue(restored, all[origin].clients)
+		r.w.Heal()
+		r.clients.DeleteOwnTopics()
+		if len(r.clients.Errors()) > 0 {
+			return errWrongResult
+		}
+		if err := r.startGeneration(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
