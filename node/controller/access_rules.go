@@ -71,3 +71,6 @@ func (r accessRules) warnOfSettings() {
 			"ACLs are not enforced: odradek.acl.report.only is true. Actions that would be denied are logged")
 	}
 }
+
+// isTenant reports whether a sender is neither an administrator nor a node.
+func (r accessRules) isTenant(from wire.Sender) bool { return r.authorizer.Client(from).IsTenant }

@@ -66,7 +66,7 @@ func New(settings *config.Broker, shards int, rng *rand.Rand) *Controller {
 
 	router := router{node, c.access, c.active, c.log.Peers}
 	api := localAPI{node, c.access, c.decisions, c.log}
-	backlog := &backlog{byClient: map[wire.Sender]int{}}
+	backlog := &backlog{node: node, byClient: map[wire.Sender]*clientBacklog{}}
 	c.forwarder = &forwarder{node, router, api, backlog}
 	c.server = &peerServer{
 		node: node, access: c.access, log: c.log, router: router, api: api, backlog: backlog,

@@ -47,13 +47,18 @@ func (w *forwarder) forward(q message.ForwardRequest, reply func(kmsg.Response))
 	}
 	f := &forwardedRequest{
 		node: w.node, router: w.router, backlog: w.backlog,
-		from: q.From, size: q.Size, deadline: w.node.Now.Mono + limit,
+		from: q.From, deadline: w.node.Now.Mono + limit,
 	}
 	if q.From == nil {
 		f.start(req, reply)
 		return
 	}
-	w.backlog.admit(q.From, q.Size, req, reply, func(req kmsg.Request, reply func(kmsg.Response)) {
+	f.entry = &backlogEntry{from: *q.From, size: q.Size, mayWait: w.router.access.isTenant(*q.From)}
+	w.backlog.admit(f.entry, req, reply, func(req kmsg.Request, reply func(kmsg.Response)) {
+		if w.node.Now.Mono > f.deadline { // it has waited in the backlog
+			reply(wire.ErrorResponse(req, kerr.RequestTimedOut.Code))
+			return
+		}
 		w.node.TakeTurn(req.Key(), func() { w.api.takeLoggers(q.From, req, reply, f.start) })
 	})
 }
@@ -96,7 +101,7 @@ type forwardedRequest struct {
 	backlog *backlog
 
 	from     *wire.Sender
-	size     int // in the backlog
+	entry    *backlogEntry // nil: the request is this node's own
 	req      kmsg.Request
 	reply    func(kmsg.Response) // nil: it was called
 	deadline time.Duration
@@ -120,8 +125,9 @@ func (f *forwardedRequest) attempt() {
 		node.Timers.Cancel(f)
 		nothingDone := err == machine.ErrUnreachable || err == kerr.NotController
 		switch {
+		case f.reply == nil && f.entry != nil:
+			f.backlog.release(f.entry)
 		case f.reply == nil:
-			f.countInBacklog(-1)
 		case err == nil:
 			f.reply(resp)
 		case err == machine.ErrTooLarge:
@@ -141,15 +147,10 @@ func (f *forwardedRequest) attempt() {
 // Fired responds when the timeout of the request is over. The link stays open for other clients, and keeps the
 // request until its response.
 func (f *forwardedRequest) Fired() {
-	f.countInBacklog(1)
-	f.fail(kerr.RequestTimedOut)
-}
-
-// countInBacklog adds the request to the backlog (1) or removes it (-1), if it is a client's.
-func (f *forwardedRequest) countInBacklog(sign int) {
-	if f.from != nil {
-		f.backlog.add(*f.from, sign*f.size)
+	if f.entry != nil {
+		f.entry.holders++
 	}
+	f.fail(kerr.RequestTimedOut)
 }
 
 // fail responds with an error.

@@ -22,10 +22,12 @@ func listWithTags(tags uint32) *kmsg.ListPartitionReassignmentsRequest {
 	return req
 }
 
-// forward forwards the request of a client. The error code of the response is appended to codes.
-func (n *testNode) forward(req kmsg.Request, codes *[]int16) {
+// forward forwards the request of a tenant. The error code of the response is appended to codes.
+func (n *testNode) forward(req kmsg.Request, codes *[]int16) { n.forwardFrom("User:a", req, codes) }
+
+func (n *testNode) forwardFrom(principal string, req kmsg.Request, codes *[]int16) {
 	n.Do(func() {
-		q := message.ForwardRequest{From: &wire.Sender{Principal: "User:a"}, Req: req, Size: 1 << 20}
+		q := message.ForwardRequest{From: &wire.Sender{Principal: principal}, Req: req, Size: 1 << 20}
 		n.Forward(q, func(resp kmsg.Response) {
 			*codes = append(*codes, wire.ErrorCode(resp))
 		})
@@ -113,7 +115,7 @@ func TestOneClientCannotFillTheBacklog(t *testing.T) {
 	hurried := listWithTags(0)
 	hurried.TimeoutMillis = 1
 	for range 1000 {
-		n.forward(hurried, &codes)
+		n.forwardFrom(wire.Anonymous, hurried, &codes)
 		n.Elapsed += time.Millisecond
 	}
 	n.Deliver(env.Wake{})
@@ -126,5 +128,40 @@ func TestOneClientCannotFillTheBacklog(t *testing.T) {
 	n.Deliver(env.ConnClosed{Conn: effectsOf[env.Dial](n)[0].Conn})
 	if n.forwarder.backlog.total != 0 || len(n.forwarder.backlog.byClient) != 0 {
 		t.Errorf("%+v is left", n.forwarder.backlog)
+	}
+}
+
+func TestAnAdministratorFindsOnlyAFewRequestsOfATenantAheadOfItsOwn(t *testing.T) {
+	n := newTestNode(t, "")
+	var codes []int16
+	for range 50 {
+		n.forward(listWithTags(0), &codes)
+	}
+	n.forwardFrom(wire.Anonymous, listWithTags(0), new([]int16))
+	if sent := len(effectsOf[*env.Reply](n)); sent != maxTenantRequests+1 {
+		t.Fatalf("%d requests were forwarded", sent)
+	}
+	link := effectsOf[env.Dial](n)[0].Conn
+	for id := range int32(51) {
+		n.Deliver(&env.Request{Conn: link, Frame: wire.AppendResponse(nil, id+1, listWithTags(0).ResponseKind())[4:]})
+	}
+	if !slices.Equal(codes, make([]int16, 50)) || len(n.forwarder.backlog.byClient) != 0 {
+		t.Errorf("the tenant got %v, and %+v is left", codes, n.forwarder.backlog)
+	}
+}
+
+func TestATenantCannotFillTheLinkWithRequestsThatTimeOut(t *testing.T) {
+	n := newTestNode(t, "")
+	var codes []int16
+	hurried := listWithTags(0)
+	hurried.TimeoutMillis = 1
+	for range 50 {
+		n.forward(hurried, &codes)
+		n.Elapsed += 100 * time.Millisecond
+		n.Deliver(env.Wake{})
+	}
+	n.Deliver(env.ConnClosed{Conn: effectsOf[env.Dial](n)[0].Conn})
+	if sent := len(effectsOf[*env.Reply](n)); sent != maxTenantRequests || len(codes) != 50 {
+		t.Errorf("%d requests were forwarded, %d answered", sent, len(codes))
 	}
 }

@@ -93,7 +93,9 @@ func (s *peerServer) serve(p *peerConn, k *peerRequest) {
 	if r, ok := req.Body.(*kmsg.BrokerHeartbeatRequest); ok && isAdmitted && s.access.authorizer.IsNode(from) {
 		s.recordHeartbeat(p, r)
 	}
-	size := wire.DefaultLimits.MemoryOf(len(k.frame))
+	entry := &backlogEntry{from: from, size: wire.DefaultLimits.MemoryOf(len(k.frame))}
+	// A forwarded request has waited at its broker. Here it would delay the responses to all clients of that broker.
+	entry.mayWait = p.budget == env.ClientBudget && s.access.isTenant(from)
 	p.expectResponse(k)
 	done := func(resp kmsg.Response) {
 		if resp == nil {
@@ -107,7 +109,7 @@ func (s *peerServer) serve(p *peerConn, k *peerRequest) {
 		return
 	}
 	handle := func(req kmsg.Request, done func(kmsg.Response)) { s.handle(p, &from, req, done) }
-	s.node.Out.For(cause, func() { s.backlog.admit(&from, size, req.Body, done, handle) })
+	s.node.Out.For(cause, func() { s.backlog.admit(entry, req.Body, done, handle) })
 }
 
 // parse returns a request and its sender. Of a forwarded request these are the client's. node is the
