@@ -19,12 +19,16 @@ import (
 //	 ^                                                   on another node: one request for all
 //	 '----- after a pause, if the error is retriable <---'                 of an API (see apis)
 //
-// A request may be carried out more than once.
+// A request may be carried out more than once. After each pause only a few requests for a partition are sent again,
+// and the others when one has succeeded. Otherwise thousands of them would take the time in which its coordinator
+// could load its log.
 type LeaderClient struct {
 	m       *machine.Machine
 	cluster Cluster
 	waiting []*pendingRequest // to be sent by Drained
-	results []result          // to be reported by Fired
+	results []*pendingRequest // to be reported by Fired
+
+	failed map[Partition][]*pendingRequest // that wait for another attempt; a partition has a timer while it is a key
 }
 
 // Cluster is what a LeaderClient needs to know about the nodes.
@@ -46,6 +50,7 @@ type Link interface {
 const (
 	sendTimeout = 10 * time.Second // for all attempts together
 	retryPause  = 50 * time.Millisecond
+	maxRetries  = 8 // for one partition after a pause
 )
 
 // retriable are the errors after which a request is sent again, to the leader at that time. Each of
@@ -64,7 +69,7 @@ func Retriable(err error) bool {
 
 // NewLeaderClient returns a client for a machine.
 func NewLeaderClient(m *machine.Machine, c Cluster) *LeaderClient {
-	return &LeaderClient{m: m, cluster: c}
+	return &LeaderClient{m: m, cluster: c, failed: map[Partition][]*pendingRequest{}}
 }
 
 // pendingRequest is a request that has no response yet.
@@ -74,20 +79,17 @@ type pendingRequest struct {
 	deadline time.Duration
 	done     func(kmsg.Response, error)
 	cause    *env.Cause
-}
 
-// result is the end of a request.
-type result struct {
-	done  func(kmsg.Response, error)
-	resp  kmsg.Response
-	err   error
-	cause *env.Cause
+	resp kmsg.Response // of the last attempt; nil: it had none
+	err  error
 }
 
 // Send sends a request in the version that is set in it. done is called once, in a later step: with
 // the response, or with the error of the last attempt.
 func (l *LeaderClient) Send(to Partition, req kmsg.Request, done func(kmsg.Response, error)) {
-	l.waiting = append(l.waiting, &pendingRequest{to, req, l.m.Now.Mono + l.timeout(), done, l.m.Cause()})
+	l.waiting = append(l.waiting, &pendingRequest{
+		to: to, req: req, deadline: l.m.Now.Mono + l.timeout(), done: done, cause: l.m.Cause(),
+	})
 }
 
 // timeout returns the time for all attempts to send a request.
@@ -179,15 +181,59 @@ func (l *LeaderClient) attemptDone(s *pendingRequest, resp kmsg.Response, err er
 	if code := apis[s.req.Key()].errorCode; err == nil && code != nil {
 		err = kerr.ErrorForCode(code(resp))
 	}
-	pause := cmp.Or(l.m.Out.Knobs.LeaderRetry, retryPause)
-	if Retriable(err) && l.m.Now.Mono+pause < s.deadline {
-		l.m.After(pause, func() { l.waiting = append(l.waiting, s) })
-		return
+	s.resp, s.err = resp, err
+	others, hasTimer := l.failed[s.to]
+	switch {
+	case !Retriable(err):
+		l.finish(s)
+		if hasTimer {
+			l.waiting, l.failed[s.to] = append(l.waiting, others...), nil
+		}
+	case l.isExpiring(s):
+		l.finish(s)
+	default:
+		l.failed[s.to] = append(others, s)
+		if !hasTimer {
+			l.retryLater(s.to)
+		}
 	}
-	if resp != nil {
-		err = nil // the response has the error code
+}
+
+func (l *LeaderClient) pause() time.Duration { return cmp.Or(l.m.Out.Knobs.LeaderRetry, retryPause) }
+
+// isExpiring reports whether a request has no time for another pause.
+func (l *LeaderClient) isExpiring(s *pendingRequest) bool {
+	return l.m.Now.Mono+l.pause() >= s.deadline
+}
+
+// retryLater sends the first failed requests for a partition again after a pause. Of the others it ends those that
+// cannot wait any longer.
+func (l *LeaderClient) retryLater(to Partition) {
+	l.m.After(l.pause(), func() {
+		all := l.failed[to]
+		n := min(len(all), maxRetries)
+		l.waiting = append(l.waiting, all[:n]...)
+		clear(all[:n])
+		rest := slices.DeleteFunc(all[n:], func(s *pendingRequest) bool {
+			if l.isExpiring(s) {
+				l.finish(s)
+			}
+			return l.isExpiring(s)
+		})
+		delete(l.failed, to)
+		if len(rest) > 0 {
+			l.failed[to] = rest
+			l.retryLater(to)
+		}
+	})
+}
+
+// finish reports the result of the last attempt, in a later step.
+func (l *LeaderClient) finish(s *pendingRequest) {
+	if s.resp != nil {
+		s.err = nil // the response has the error code
 	}
-	l.results = append(l.results, result{s.done, resp, err, s.cause})
+	l.results = append(l.results, s)
 	if len(l.results) == 1 {
 		l.m.SetTimer(l, 0)
 	}

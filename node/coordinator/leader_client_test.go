@@ -205,3 +205,35 @@ func TestACombinedRequestStaysWithinTheLimitsOfTheOtherNode(t *testing.T) {
 		t.Errorf("%d markers were sent", markers)
 	}
 }
+
+func TestFewOfManyRequestsAreRepeatedWhileTheirPartitionLoads(t *testing.T) {
+	const count = 1000
+	n := newNodes(2)
+	for producer := range int64(count) {
+		n.sendMarker(0, producer)
+	}
+	n.Drained()
+	respond := func(code int16) (markers int) {
+		calls := n.sent[2]
+		n.sent[2] = nil
+		for _, c := range calls {
+			markers += len(c.req.Markers)
+			c.done(markersResponse(c.req, code), nil)
+		}
+		return markers
+	}
+	attempts := 0
+	for range 20 {
+		attempts += respond(kerr.CoordinatorLoadInProgress.Code)
+		n.advanceClock(50 * time.Millisecond)
+	}
+	if attempts > 2*count {
+		t.Errorf("%d requests have had %d attempts in a second", count, attempts)
+	}
+	written := respond(0)
+	n.Drained()
+	written += respond(0)
+	if written != count {
+		t.Errorf("%d of %d requests were sent after the first one had succeeded", written, count)
+	}
+}
