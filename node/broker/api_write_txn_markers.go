@@ -18,24 +18,26 @@ import (
 	"odradek/node/wire"
 )
 
-// markerTarget is the marker for one partition of a topic, and where its error code goes.
+// markerTarget is the marker for one partition of a topic, and its place in the response.
 type markerTarget struct {
 	topic string
 	part  replicas.MarkerPart
-	code  *int16
+	row   *kmsg.WriteTxnMarkersResponseMarkerTopicPartition
 }
 
 func init() {
 	addHandler(func(s *shard, k *call, req *kmsg.WriteTxnMarkersRequest) {
-		s.coordinators.writeTxnMarkers(req, k.reply)
+		s.coordinators.writeTxnMarkers(req, k.req.ClientID == wire.NodeClientID, k.reply)
 	})
 }
 
 // writeTxnMarkers handles a WriteTxnMarkers request. done gets the response when all markers are committed.
-func (cs *coordinators) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done func(kmsg.Response)) {
+// The response to a node also says which markers have added a producer.
+func (cs *coordinators) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, isOfNode bool, done func(kmsg.Response)) {
 	resp := wire.ErrorResponse(req, 0).(*kmsg.WriteTxnMarkersResponse)
 	targets := markerTargets(cs.image, req, resp)
-	parts, codes := make([]replicas.MarkerPart, 0, len(targets)), make([]*int16, 0, len(targets))
+	parts := make([]replicas.MarkerPart, 0, len(targets))
+	rows := make([]*kmsg.WriteTxnMarkersResponseMarkerTopicPartition, 0, len(targets))
 	left := 1
 	finish := func() {
 		left--
@@ -46,19 +48,22 @@ func (cs *coordinators) writeTxnMarkers(req *kmsg.WriteTxnMarkersRequest, done f
 	for i := range targets {
 		t := &targets[i]
 		if kind := cs.kindOfTopic(t.topic); kind == nil || !kind.takesMarkers {
-			parts, codes = append(parts, t.part), append(codes, t.code)
+			parts, rows = append(parts, t.part), append(rows, t.row)
 			continue
 		}
 		left++
 		cs.sendMarker(t.topic, &t.part, func(code int16) {
-			*t.code = code
+			t.row.ErrorCode = code
 			finish()
 		})
 	}
 	newRequest := func(some []replicas.MarkerPart) replicas.MarkerRequest { return replicas.MarkerRequest{Parts: some} }
-	scatter(cs.router, parts, (*replicas.MarkerPart).PartitionKey, newRequest, func(results []int16) {
-		for i, code := range results {
-			*codes[i] = code
+	scatter(cs.router, parts, (*replicas.MarkerPart).PartitionKey, newRequest, func(results []replicas.MarkerResult) {
+		for i, result := range results {
+			rows[i].ErrorCode = result.Code
+			if result.AddsProducer && isOfNode {
+				wire.SetAddsProducer(rows[i])
+			}
 		}
 		finish()
 	})
@@ -76,11 +81,11 @@ func markerTargets(
 			topic := m.Topics[j].Topic
 			id, err := topicID(image, topic)
 			for k, index := range m.Topics[j].Partitions {
-				code := &resp.Markers[i].Topics[j].Partitions[k].ErrorCode
-				*code = replicas.ErrorCode(err)
+				row := &resp.Markers[i].Topics[j].Partitions[k]
+				row.ErrorCode = replicas.ErrorCode(err)
 				if err == nil {
 					part := replicas.MarkerPart{Key: meta.PartitionKey{Topic: id, Index: index}, Marker: *marker}
-					all = append(all, markerTarget{topic, part, code})
+					all = append(all, markerTarget{topic, part, row})
 				}
 			}
 		}

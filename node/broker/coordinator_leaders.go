@@ -21,7 +21,7 @@ func (cs *coordinators) Leader(p coordinator.Partition) (node int32, local bool)
 // Serve passes a request to the coordinator of a partition on this node. Markers go to any partition.
 func (cs *coordinators) Serve(p coordinator.Partition, req kmsg.Request, done func(kmsg.Response, error)) {
 	if markers, ok := req.(*kmsg.WriteTxnMarkersRequest); ok {
-		cs.writeTxnMarkers(markers, func(resp kmsg.Response) { done(resp, nil) })
+		cs.writeTxnMarkers(markers, true, func(resp kmsg.Response) { done(resp, nil) })
 		return
 	}
 	cs.sendOwn(meta.PartitionKey(p), req, func(resp kmsg.Response) {

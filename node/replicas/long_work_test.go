@@ -10,14 +10,14 @@ import (
 
 func TestManyMarkersAreAppendedInTurns(t *testing.T) {
 	s := newAppendOrder(1)
-	var codes []int16
-	MarkerRequest{make([]MarkerPart, 10_000)}.Serve(s.Set, 0, func(all []int16) { codes = all })
+	var codes []MarkerResult
+	MarkerRequest{make([]MarkerPart, 10_000)}.Serve(s.Set, 0, func(all []MarkerResult) { codes = all })
 	turns := 0
 	for ; codes == nil; turns++ {
 		machine.NextTurn{}.Receive(s.Machine, 0)
 	}
-	if turns < 20 || len(codes) != 10_000 || codes[0] == 0 || codes[9999] != codes[0] {
-		t.Errorf("%d results after %d turns; the first is %d", len(codes), turns, codes[0])
+	if turns < 20 || len(codes) != 10_000 || codes[0].Code == 0 || codes[9999] != codes[0] {
+		t.Errorf("%d results after %d turns; the first is %d", len(codes), turns, codes[0].Code)
 	}
 }
 

@@ -48,9 +48,15 @@ func (r *Replica) AwaitTransaction(x *Transaction, p partition.Producer, w parti
 	}
 }
 
-// MarkerRequest appends transaction markers to partitions of a shard. The response has one error code for
+// MarkerRequest appends transaction markers to partitions of a shard. The response has one result for
 // each part, when the markers are committed.
 type MarkerRequest struct{ Parts []MarkerPart }
+
+// MarkerResult is the result for one partition.
+type MarkerResult struct {
+	Code         int16
+	AddsProducer bool // the log did not know the producer, and now remembers it
+}
 
 // MarkerPart is the marker for one partition.
 type MarkerPart struct {
@@ -66,20 +72,20 @@ const sliceMarkers = 100
 
 // Serve appends the markers. Many are appended in several turns, which do not wait for commits: one partition without
 // enough replicas must not keep the transactions of the others open.
-func (q MarkerRequest) Serve(s *Set, _ int, reply func([]int16)) {
+func (q MarkerRequest) Serve(s *Set, _ int, reply func([]MarkerResult)) {
 	size := min(cmp.Or(s.Out.Knobs.SliceParts, sliceMarkers), sliceMarkers)
 	if len(q.Parts) <= size {
 		q.appendAll(s, reply)
 		return
 	}
-	codes, left := make([]int16, len(q.Parts)), len(q.Parts)
+	results, left := make([]MarkerResult, len(q.Parts)), len(q.Parts)
 	var appendFrom func(first int)
 	appendFrom = func(first int) {
 		end := min(first+size, len(q.Parts))
-		MarkerRequest{q.Parts[first:end]}.appendAll(s, func(some []int16) {
-			left -= copy(codes[first:], some)
+		MarkerRequest{q.Parts[first:end]}.appendAll(s, func(some []MarkerResult) {
+			left -= copy(results[first:], some)
 			if left == 0 {
-				reply(codes)
+				reply(results)
 			}
 		})
 		if end < len(q.Parts) {
@@ -90,13 +96,15 @@ func (q MarkerRequest) Serve(s *Set, _ int, reply func([]int16)) {
 }
 
 // appendAll appends the markers in this step, as far as their logs are open.
-func (q MarkerRequest) appendAll(s *Set, reply func([]int16)) {
+func (q MarkerRequest) appendAll(s *Set, reply func([]MarkerResult)) {
 	forEach(s, q.Parts, (*MarkerPart).PartitionKey, func(*MarkerPart, *Replica) bool { return false }, reply,
-		func(p *MarkerPart, r *Replica, err error, code *int16, finish func()) {
-			w := &markerWait{code, finish}
+		func(p *MarkerPart, r *Replica, err error, res *MarkerResult, finish func()) {
+			w := &markerWait{&res.Code, finish}
 			var a partition.AppendInfo
 			if err == nil {
+				isNew := r.log != nil && r.partition.Leads() && !r.log.Producers().Has(p.Marker.Producer.ID)
 				a, err = r.partition.AppendMarker(s.Now, &p.Marker, s.Out)
+				res.AddsProducer = isNew && err == nil
 			}
 			if err != nil {
 				w.Done(err)

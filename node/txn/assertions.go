@@ -51,6 +51,7 @@ func (t *transaction) assertStored(r coordinator.Record) {
 // stored returns a copy without the fields that a record of a version does not have.
 func (t transaction) stored(version int16) transaction {
 	t.requestedEpoch, t.pendingMarkers, t.waiting, t.element = 0, nil, nil, nil
+	t.addedProducers = 0
 	if version == 0 {
 		t.previousID, t.nextID, t.clientVersion = 0, 0, 0
 	}

@@ -10,6 +10,7 @@ import (
 
 	"odradek/node/coordinator"
 	"odradek/node/env"
+	"odradek/node/wire"
 )
 
 // marker is a marker that has been sent, as coordinator.Message.Tag.
@@ -66,7 +67,12 @@ func (c *Coordinator) HandleMessageResult(now env.Time, r *coordinator.MessageRe
 	}
 	err := r.Err
 	if resp, ok := r.Response.(*kmsg.WriteTxnMarkersResponse); err == nil && ok {
-		err = markerError(resp)
+		row := markerRow(resp)
+		err = kerr.ErrorForCode(row.ErrorCode)
+		if wire.AddsProducer(row) {
+			m.t.addedProducers++
+			c.resized = append(c.resized, m.t.id)
+		}
 	}
 	c.step(now, out, func() {
 		switch err {
@@ -78,16 +84,16 @@ func (c *Coordinator) HandleMessageResult(now env.Time, r *coordinator.MessageRe
 	})
 }
 
-// markerError returns the error of the only marker in a response, or nil.
-func markerError(resp *kmsg.WriteTxnMarkersResponse) error {
+// markerRow returns the result of the only marker in a response, or an error if it has none.
+func markerRow(resp *kmsg.WriteTxnMarkersResponse) *kmsg.WriteTxnMarkersResponseMarkerTopicPartition {
 	for _, m := range resp.Markers {
 		for _, t := range m.Topics {
-			for _, p := range t.Partitions {
-				return kerr.ErrorForCode(p.ErrorCode)
+			if len(t.Partitions) > 0 {
+				return &t.Partitions[0]
 			}
 		}
 	}
-	return kerr.UnknownServerError // it has none
+	return &kmsg.WriteTxnMarkersResponseMarkerTopicPartition{ErrorCode: kerr.UnknownServerError.Code}
 }
 
 // markerWritten notes that a partition needs the marker no more.

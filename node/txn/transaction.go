@@ -59,6 +59,7 @@ type transaction struct {
 	updated       int64 // when the last record was written, in ms
 
 	pendingMarkers map[partition]bool // partitions whose markers are not written yet
+	addedProducers int                // markers that were the first batch of the producer in their log. Not in the log
 	waiting        []heldRequest      // requests that wait for the markers
 	element        *list.Element      // in Coordinator.byUpdate
 }

@@ -61,3 +61,20 @@ func TopicOwnerIn(req kmsg.Request) string {
 	field, _ := TaggedField(&create.UnknownTags, topicOwnerTag)
 	return string(field)
 }
+
+// addsProducerTag is an empty tagged field of a partition in a WriteTxnMarkers response.
+const addsProducerTag = 20066
+
+// SetAddsProducer notes that a marker was the first batch of its producer in the log of a partition.
+func SetAddsProducer(p *kmsg.WriteTxnMarkersResponseMarkerTopicPartition) {
+	p.UnknownTags.Set(addsProducerTag, nil)
+}
+
+// AddsProducer reports whether SetAddsProducer was called for a partition.
+func AddsProducer(p *kmsg.WriteTxnMarkersResponseMarkerTopicPartition) bool {
+	if p.UnknownTags.Len() == 0 {
+		return false
+	}
+	_, isSet := TaggedField(&p.UnknownTags, addsProducerTag)
+	return isSet
+}

@@ -272,3 +272,31 @@ func TestATenantCannotTakeAllSessionsOrConnections(t *testing.T) {
 		c.expectLog(1, "User:alice has used its part of the limit "+kind.String())
 	}
 }
+
+func TestProducersThatOnlyMarkersAddAreChargedToTheirTransactionalID(t *testing.T) {
+	const partitions = 20
+	c := newTenantCluster(t)
+	c.change(&kmsg.CreatePartitionsRequest{
+		TimeoutMillis: 5000, Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: "a", Count: 4 * partitions}},
+	})
+	p := c.expect(alice, 0, newTransactionalID("a", 0), nil).(*kmsg.InitProducerIDResponse)
+	addition := func(round int32) kmsg.Request {
+		topic := kmsg.AddPartitionsToTxnRequestTopic{Topic: "a"}
+		for i := range int32(partitions) {
+			topic.Partitions = append(topic.Partitions, round*partitions+i)
+		}
+		return &kmsg.AddPartitionsToTxnRequest{
+			Version: 3, TransactionalID: "a0", ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch,
+			Topics: []kmsg.AddPartitionsToTxnRequestTopic{topic},
+		}
+	}
+	for round := range int32(2) {
+		c.expect(alice, 0, addition(round), nil)
+		c.expect(alice, 0, &kmsg.EndTxnRequest{
+			Version: 3, TransactionalID: "a0", ProducerID: p.ProducerID, ProducerEpoch: p.ProducerEpoch,
+		}, nil)
+		c.runFor(500 * time.Millisecond)
+	}
+	c.expect(alice, 0, addition(2), kerr.PolicyViolation)
+	c.expect(bob, 0, newTransactionalID("b", 0), nil)
+}
