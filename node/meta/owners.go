@@ -132,6 +132,9 @@ func ownerSize(res resource, owner string) int64 {
 // to. It refuses them if they would enlarge the metadata beyond the client's part.
 func (c *Controller) Charge(client limit.Client, records []Record) ([]Record, *limit.Refusal) {
 	im := c.image
+	if refusal := c.checkDeleteDelays(client, records); refusal != nil {
+		return records, refusal
+	}
 	var growth, moved int64
 	for _, r := range records {
 		if x, ok := r.(*ConfigRecord); ok && x.ResourceType == ResourceBroker && x.Name == limit.Metadata.String() {

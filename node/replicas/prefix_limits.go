@@ -58,14 +58,14 @@ type prefixUsage struct {
 
 func (u *prefixUsage) bytes() int64 { return u.own + u.others }
 
-// updateCeiling lets tombstones double the size at which the limit was reached: that is enough for one of each key.
-// Each shard has to note that size even if it gets no records. Otherwise each could double what the others have added.
+// updateCeiling lets tombstones add as much as the limit: that is enough for one of each key. Each shard has to note the
+// size at which the limit was reached even if it gets no records. Otherwise each could add that much.
 func (u *prefixUsage) updateCeiling() {
 	switch size := u.bytes(); {
 	case size < u.StoredBytes:
 		u.ceiling = 0
 	case u.ceiling == 0:
-		u.ceiling = size + max(size, minTombstoneBytes)
+		u.ceiling = size + max(u.StoredBytes, minTombstoneBytes)
 	}
 }
 

@@ -134,3 +134,40 @@ func TestTinySegmentsFillAPrefix(t *testing.T) {
 		t.Errorf("only %d segments are stored", stored)
 	}
 }
+
+func TestATenantCannotKeepTheFilesOfDeletedTopicsBeyondTheLimitOfItsPrefix(t *testing.T) {
+	c := newTenantCluster(t)
+	c.change(prefixLimit("a", wire.MaxStoredBytes, 1<<20))
+	delay := func(topic, ms string) kmsg.Request {
+		return configRequest(kmsg.ConfigResourceTypeTopic, topic, "file.delete.delay.ms", ms)
+	}
+	created := topicCreation("a1").(*kmsg.CreateTopicsRequest)
+	created.Topics[0].Configs = []kmsg.CreateTopicsRequestTopicConfig{
+		{Name: "file.delete.delay.ms", Value: new("86400000")},
+	}
+	c.expect(alice, 0, created, kerr.PolicyViolation)
+	c.expect(alice, 0, delay("a", "86400000"), kerr.PolicyViolation)
+	c.expect(alice, 0, delay("a", "0"), nil)
+	c.expect(bob, 0, delay("b", "86400000"), nil)
+	c.expect(superUser, 0, delay("a", "86400000"), nil)
+}
+
+func TestRestartsDoNotLetTombstonesDoubleAFullPrefixAgain(t *testing.T) {
+	const maxBytes, keyBytes, restarts = 1 << 20, 250_000, 2
+	c := newTenantCluster(t)
+	c.change(configRequest(kmsg.ConfigResourceTypeTopic, "a", "cleanup.policy", "compact"))
+	c.change(prefixLimit("a", wire.MaxStoredBytes, maxBytes))
+	req, stored := produceOf("a", -1, 0, nil), 0
+	req.Topics[0].Partitions[0].Records = kafka.BuildBatch(record.NewBuilder(nil),
+		[]record.Record{{Key: make([]byte, keyBytes)}})
+	for range 1 + restarts {
+		c.restart()
+		c.runFor(5 * time.Second)
+		for wire.ErrorCode(c.send(alice, 0, req)()) == 0 {
+			stored += keyBytes
+		}
+	}
+	if stored > (3+restarts)*maxBytes {
+		t.Errorf("tombstones of %d bytes are stored at a limit of %d", stored, maxBytes)
+	}
+}
