@@ -103,14 +103,15 @@ func (k *call) encodeReply(resp kmsg.Response) {
 	}
 	resp.SetVersion(k.req.Version)
 	k.editResponse(resp)
+	if isDescription(k.req.Key) {
+		resp = k.limitDescription(resp)
+	}
 	k.conns.errors.add(resp)
 	if t := k.conn.throttle; t != nil {
 		t.report(resp)
 	}
 	k.singleReply = k.newSingleReply()
-	if k.describedBytes == 0 && isDescription(k.req.Key) {
-		k.describedBytes = wire.EstimateSize(resp) // a buffer that grows would take five times the size
-	}
+	// A buffer that grows would take five times the size.
 	buffer := slices.Grow(k.singleReply.buffer[:0], k.describedBytes+k.describedBytes/16)
 	k.singleReply.part[0].Bytes = wire.AppendResponse(buffer, k.req.CorrelationID, resp)
 	k.singleReply.Parts = k.singleReply.part[:]

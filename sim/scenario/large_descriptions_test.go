@@ -67,3 +67,25 @@ func TestALargeListOfGroupsIsEncodedIntoOneBuffer(t *testing.T) {
 		t.Errorf("node, network and client have allocated %.1f times the size of %d groups", copies, len(listed))
 	}
 }
+
+func TestTheConnectionsOfATenantDoNotEachHoldALargeDescription(t *testing.T) {
+	const groups, nameBytes, connections = 140, 32_000, 5
+	c := newTenantCluster(t)
+	c.change(configRequest(kmsg.ConfigResourceTypeBroker, "", "odradek.limit.groups.bytes", "100000000"))
+	for i := range groups {
+		c.expect(alice, 0, commitOf(fmt.Sprint("a", i, strings.Repeat("g", nameBytes)), "a"), nil)
+	}
+	var responses []func() kmsg.Response
+	for range connections {
+		responses = append(responses, c.send(alice, 0, kmsg.NewPtrListGroupsRequest()))
+	}
+	c.expect(bob, 0, kmsg.NewPtrListGroupsRequest(), nil)
+	byCode := map[int16]int{}
+	for _, response := range responses {
+		byCode[wire.ErrorCode(response())]++
+	}
+	if refused := byCode[kerr.CoordinatorLoadInProgress.Code]; refused == 0 || byCode[0] != connections-refused {
+		t.Errorf("responses by error code: %v", byCode)
+	}
+	c.expect(alice, 0, kmsg.NewPtrListGroupsRequest(), nil)
+}
