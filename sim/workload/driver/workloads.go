@@ -76,7 +76,7 @@ func (d *Driver) phasesOf(name string) []client.Phases {
 	case "share-groups":
 		return []client.Phases{share.Phases(e)}
 	case "limits":
-		return []client.Phases{limits.Phases(e)}
+		return []client.Phases{limits.Phases(e), limits.TenantPhases(e)}
 	case "rot":
 		return []client.Phases{rot.Phases(e)}
 	case "hostile":

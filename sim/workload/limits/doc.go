@@ -7,4 +7,8 @@
 // the limit through one partition. Then both partitions must refuse records, and take tombstones. After the topic or
 // its records are deleted, there must be room again. A refused record is never stored, and the prefix never has too
 // many partitions.
+//
+// In the same runs a tenant adds groups, transactional ids, producers and configs until it has its part of the shared
+// limits (tenant.go, tenant_kinds.go). It must not be refused earlier. After the faults each broker must charge it for
+// exactly the state that the broker lists, and for nothing after that is deleted.
 package limits

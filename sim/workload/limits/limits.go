@@ -64,19 +64,19 @@ func (l *limits) fail(format string, args ...any) {
 	}
 }
 
-// configs returns those of a topic that takes tombstones, and never shrinks.
-func (l *limits) configs() []string {
-	k := l.Params
+// keepingConfigs returns those of a topic that takes tombstones, and never shrinks.
+func keepingConfigs(e *client.Env) []string {
+	k := e.Params
 	k.Retention, k.Expiry.LogBytes, k.Formats = 0, 0, workload.FormatParams{}
 	const never = "1000000000000000"
-	return append(k.TopicConfigs(l.Conditions.Cluster), "compression.type", "producer",
+	return append(k.TopicConfigs(e.Conditions.Cluster), "compression.type", "producer",
 		"cleanup.policy", "compact,delete", "retention.ms", "-1", "retention.bytes", "-1",
 		"min.compaction.lag.ms", never, "max.compaction.lag.ms", never)
 }
 
 func (l *limits) setUp() error {
 	isDone := l.RunScript(client.SetupTimeout, func(s *client.Script) {
-		l.partitions = l.CreateTopicWith(s, fullTopic, 2, l.configs())
+		l.partitions = l.CreateTopicWith(s, fullTopic, 2, keepingConfigs(l.Env))
 		for {
 			resp, err := s.Call(l.client, l.RandomNode(), l.limitRequest(false))
 			if err == nil && wire.ErrorCode(resp) == 0 {
@@ -140,7 +140,7 @@ func (l *limits) createTopics(s *client.Script, n int) {
 }
 
 func (l *limits) creation(names ...string) *kmsg.CreateTopicsRequest {
-	req, configs := &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 1000}, l.configs()
+	req, configs := &kmsg.CreateTopicsRequest{Version: 7, TimeoutMillis: 1000}, keepingConfigs(l.Env)
 	for _, name := range names {
 		t := kmsg.CreateTopicsRequestTopic{
 			Topic: name, NumPartitions: 1, ReplicationFactor: l.Conditions.Cluster.Replicas,
