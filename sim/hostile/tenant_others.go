@@ -110,7 +110,13 @@ func (o *otherUsers) prepare(a *actor) error {
 			return err
 		}
 	}
-	err := a.callAll(s, createTopic, setGroupConfig.with(session{"ResourceName": NeighborTopic}))
+	_, err := a.call(s, createTopic)
+	for deadline := o.cluster.Now().Add(o.timeout); errors.Is(err, kerr.InvalidReplicationFactor) && a.wait(deadline); {
+		_, err = a.call(s, createTopic) // some brokers have not registered yet
+	}
+	if err == nil {
+		err = a.callAll(s, setGroupConfig.with(session{"ResourceName": NeighborTopic}))
+	}
 	if err == nil {
 		err = a.callAll(s, findCoordinators...)
 	}
