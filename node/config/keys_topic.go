@@ -13,7 +13,7 @@ var topicKeys = sortedKeys([]Key{
 		Supported,
 		"How the log is compressed; producer keeps what the producer chose.",
 	},
-	{"compression.zstd.level", integer, new("3"), between(-131072, 22), Supported, "Level of zstd."},
+	{"compression.zstd.level", integer, new("3"), between(-131072, 22), Supported, "Level of zstd; at most 9 is used."},
 	{"delete.retention.ms", long, new("86400000"), atLeast(0), Supported, "How long a compacted log keeps tombstones."},
 	{
 		"errors.deadletterqueue.group.enable", boolean, new("false"), nil, Supported,

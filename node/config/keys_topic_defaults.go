@@ -9,7 +9,14 @@ var topicDefaultKeys = []Key{
 		Supported | ClusterWide,
 		"How logs are compressed; producer keeps what the producer chose.",
 	},
-	{"compression.zstd.level", integer, new("3"), between(-131072, 22), Supported | ClusterWide, "Level of zstd."},
+	{
+		"compression.zstd.level",
+		integer,
+		new("3"),
+		between(-131072, 22),
+		Supported | ClusterWide,
+		"Level of zstd; at most 9 is used.",
+	},
 	{
 		"log.cleanup.policy", list, new("delete"), listOf("compact", "delete"), Supported | ClusterWide,
 		"What happens to old records: delete by age and size, compact by key, or both.",

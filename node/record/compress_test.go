@@ -3,6 +3,7 @@ package record_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"testing"
 
 	"github.com/klauspost/compress/s2"
@@ -96,5 +97,22 @@ func TestASnappyBlockWithAWrongLengthIsRefused(t *testing.T) {
 	b := rawSnappy(t, func(b []byte) []byte { return append([]byte{0xff, 0xff, 0xff, 0x7f}, b[2:]...) })
 	if _, err := record.Validate(b, record.DefaultRules(now)); !errors.Is(err, record.ErrCompression) {
 		t.Fatal(err)
+	}
+}
+
+func TestTheHighestZstdLevelsDoNotGetTheLargeEncoder(t *testing.T) {
+	var data []byte
+	for i := range 20_000 {
+		data = fmt.Appendf(data, "%d ", i*i%1009)
+	}
+	compress := func(level int) []byte {
+		out, err := record.NewCompressor().Compress(nil, data, record.Zstd, record.Levels{Zstd: level})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return out
+	}
+	if !bytes.Equal(compress(22), compress(9)) {
+		t.Error("level 22 is not compressed as level 9")
 	}
 }

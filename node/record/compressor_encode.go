@@ -132,13 +132,20 @@ func (c *Compressor) lz4Writer(level int, out io.Writer) (io.WriteCloser, error)
 	return c.lz4W, nil
 }
 
+// A topic's config chooses the level, and a shard keeps the encoder. The library's best level needs 34 MiB for its
+// tables, and its default window 16 MiB.
+const (
+	maxZstdLevel     = 9
+	zstdWriterWindow = 2 << 20 // as libzstd has for its default level
+)
+
 func (c *Compressor) zstdWriter(level int, out io.Writer) (io.WriteCloser, error) {
 	if level == 0 {
 		level = 3
 	}
 	if c.zstdW == nil {
-		w, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1),
-			zstd.WithEncoderLevel(zstd.EncoderLevelFromZstd(level)), zstd.WithZeroFrames(true))
+		w, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(zstdWriterWindow),
+			zstd.WithEncoderLevel(zstd.EncoderLevelFromZstd(min(level, maxZstdLevel))), zstd.WithZeroFrames(true))
 		if err != nil {
 			return nil, fmt.Errorf("compression.zstd.level %d: %w", level, err)
 		}
