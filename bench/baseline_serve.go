@@ -2,13 +2,11 @@ package main
 
 import (
 	"bufio"
-	"encoding/binary"
-	"fmt"
-	"io"
 	"net"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/frames"
 	"odradek/node/record"
 	"odradek/node/wire"
 )
@@ -22,7 +20,7 @@ func (b *baselineLog) serve(c net.Conn) {
 	in, parser := bufio.NewReaderSize(c, 64<<10), wire.NewParser(wire.DefaultLimits)
 	for frame := []byte(nil); ; {
 		var err error
-		frame, err = readFrame(in, frame)
+		frame, err = frames.Read(in, frame, baselineFileSize)
 		if err != nil {
 			return
 		}
@@ -41,22 +39,6 @@ func (b *baselineLog) serve(c net.Conn) {
 			return
 		}
 	}
-}
-
-func readFrame(in io.Reader, frame []byte) ([]byte, error) {
-	var size [4]byte
-	if _, err := io.ReadFull(in, size[:]); err != nil {
-		return frame, err
-	}
-	n := int(binary.BigEndian.Uint32(size[:]))
-	if n > baselineFileSize {
-		return frame, fmt.Errorf("frame size %d exceeds the limit", n)
-	}
-	if n > cap(frame) {
-		frame = make([]byte, n)
-	}
-	_, err := io.ReadFull(in, frame[:n])
-	return frame[:n], err
 }
 
 func (b *baselineLog) respond(req kmsg.Request) kmsg.Response {

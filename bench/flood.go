@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/frames"
 	"odradek/node/record"
 	"odradek/node/wire"
 )
@@ -146,12 +146,7 @@ func logIn(c net.Conn) error {
 		&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: "PLAIN"},
 		&kmsg.SASLAuthenticateRequest{SASLAuthBytes: []byte("\x00" + floodUser + "\x00" + floodUser)},
 	} {
-		var size int32 // of the response
-		_, err := c.Write(wire.AppendRequest(nil, 1, floodClient, req))
-		if err := errors.Join(err, binary.Read(c, binary.BigEndian, &size)); err != nil {
-			return err
-		}
-		if _, err := io.CopyN(io.Discard, c, int64(size)); err != nil {
+		if _, err := frames.RoundTrip(c, 1, floodClient, req); err != nil {
 			return err
 		}
 	}

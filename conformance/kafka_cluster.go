@@ -40,9 +40,9 @@ func StartCluster(ctx context.Context, setup Setup, n int) ([]*Kafka, error) {
 				one.Overrides = map[string]string{}
 			}
 			one.Overrides["node.id"] = fmt.Sprint(i + 1)
-			nodes[i], failed[i] = one.run(ctx, jars, addrs[i], addrs[n+i], quorum)
+			nodes[i], failed[i] = one.run(ctx, jars, i+1, addrs[i], addrs[n+i], quorum)
 			if failed[i] == nil {
-				failed[i] = nodes[i].waitReady(ctx)
+				failed[i] = nodes[i].node.AwaitReady(ctx)
 			}
 		})
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -14,7 +13,6 @@ import (
 // KafkaNodes is a Cluster of real Kafka nodes on this machine.
 type KafkaNodes struct {
 	ctx   context.Context
-	setup Setup
 	nodes []*Kafka // node id - 1 is the index; a stopped node stays, with its address
 }
 
@@ -25,69 +23,48 @@ func StartNodes(ctx context.Context, dir string, n int, overrides map[string]str
 	// otherwise retention starts after 30 s regardless of its interval: see Properties
 	all["log.initial.task.delay.ms"] = "86400000"
 	maps.Copy(all, overrides)
-	setup := Setup{Dir: dir, Overrides: all}
-	nodes, err := StartCluster(ctx, setup, n)
-	return &KafkaNodes{ctx, setup, nodes}, err
+	nodes, err := StartCluster(ctx, Setup{Dir: dir, Overrides: all}, n)
+	return &KafkaNodes{ctx, nodes}, err
 }
 
 // Node returns the transport to one node.
-func (k *KafkaNodes) Node(node int) Transport { return TCP{k.nodes[node-1].addr} }
+func (k *KafkaNodes) Node(node int) Transport { return TCP{k.nodes[node-1].Addr()} }
 
 // Dial connects to the first node that is running.
 func (k *KafkaNodes) Dial() (Conn, error) {
 	for _, n := range k.nodes {
-		if n.isRunning() {
-			return TCP{n.addr}.Dial()
+		if n.node.IsRunning() {
+			return TCP{n.Addr()}.Dial()
 		}
 	}
 	return nil, errors.New("no node is running")
-}
-
-func (k *Kafka) isRunning() bool {
-	select {
-	case <-k.exited:
-		return false
-	default:
-		return true
-	}
 }
 
 // Stop shuts a node down.
 func (k *KafkaNodes) Stop(node int) error { return k.nodes[node-1].Stop() }
 
 // Kill ends the process of a node with SIGKILL.
-func (k *KafkaNodes) Kill(node int) error {
-	n := k.nodes[node-1]
-	err := n.cmd.Process.Kill()
-	<-n.exited
-	return err
-}
+func (k *KafkaNodes) Kill(node int) error { return k.nodes[node-1].Kill() }
 
 // Start starts a stopped or killed node again, with the same configuration and address.
 func (k *KafkaNodes) Start(node int) error {
 	was := k.nodes[node-1]
-	if was.isRunning() {
+	if was.node.IsRunning() {
 		return fmt.Errorf("node %d is running already", node)
 	}
-	jars, err := FetchKafka(k.ctx)
-	if err != nil {
-		return err
-	}
-	one := k.setup
-	one.Dir = filepath.Join(k.setup.Dir, fmt.Sprint(node))
-	now, err := launch(k.ctx, jars, one, filepath.Join(one.Dir, "server.properties"), was.addr)
+	now, err := launch(k.ctx, *was.node)
 	if err != nil {
 		return err
 	}
 	k.nodes[node-1] = now
-	return now.waitReady(k.ctx)
+	return now.node.AwaitReady(k.ctx)
 }
 
 // StartStopped starts every node that is not running. A script that ends early may leave some
 // stopped.
 func (k *KafkaNodes) StartStopped() error {
 	for i, n := range k.nodes {
-		if n.isRunning() {
+		if n.node.IsRunning() {
 			continue
 		}
 		if err := k.Start(i + 1); err != nil {
@@ -102,13 +79,7 @@ func (k *KafkaNodes) Pause() { time.Sleep(pollPause) }
 
 // KillAll kills all nodes.
 func (k *KafkaNodes) KillAll() error {
-	var failed []error
-	for i, n := range k.nodes {
-		if n.isRunning() {
-			failed = append(failed, k.Kill(i+1))
-		}
-	}
-	return errors.Join(failed...)
+	return StopAll(k.nodes)
 }
 
 // WaitForMetadata implements MetadataWaiter like KafkaTCP, for all running nodes.
@@ -120,10 +91,10 @@ func (k *KafkaNodes) WaitForMetadata() error {
 		}
 	}()
 	for _, n := range k.nodes {
-		if !n.isRunning() {
+		if !n.node.IsRunning() {
 			continue
 		}
-		c, err := TCP{n.addr}.Dial()
+		c, err := TCP{n.Addr()}.Dial()
 		if err != nil {
 			return err
 		}

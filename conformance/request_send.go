@@ -33,14 +33,3 @@ func sendRequest(c Conn, req kmsg.Request) (kmsg.Response, error) {
 	}
 	return resp, resp.ReadFrom(body)
 }
-
-// isReady reports whether the broker at addr answers requests.
-func isReady(addr string) bool {
-	c, err := TCP{addr}.Dial()
-	if err != nil {
-		return false
-	}
-	defer c.Close()
-	_, err = sendRequest(c, kmsg.NewPtrApiVersionsRequest())
-	return err == nil
-}

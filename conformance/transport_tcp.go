@@ -1,13 +1,14 @@
 package conformance
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"syscall"
 	"time"
+
+	"odradek/internal/frames"
 )
 
 const (
@@ -45,8 +46,7 @@ func (c *tcpConn) RoundTrip(frame []byte, wantResponse bool) ([]byte, bool, erro
 	if err := c.SetDeadline(time.Now().Add(responseTimeout)); err != nil {
 		return nil, false, fmt.Errorf("set deadline: %w", err)
 	}
-	out := binary.BigEndian.AppendUint32(nil, uint32(len(frame)))
-	if _, err := c.Write(append(out, frame...)); err != nil {
+	if _, err := c.Write(frames.WithSize(frame)); err != nil {
 		return nil, isDisconnect(err), wrapUnlessDisconnect("write request", err)
 	}
 	if !wantResponse {
@@ -60,22 +60,8 @@ func (c *tcpConn) Receive() ([]byte, bool, error) {
 	if err := c.SetDeadline(time.Now().Add(responseTimeout)); err != nil {
 		return nil, false, fmt.Errorf("set deadline: %w", err)
 	}
-	response, err := c.readFrame()
+	response, err := frames.Read(c.Conn, nil, maxFrameBytes)
 	return response, isDisconnect(err), wrapUnlessDisconnect("read response", err)
-}
-
-func (c *tcpConn) readFrame() ([]byte, error) {
-	var size [4]byte
-	if _, err := io.ReadFull(c.Conn, size[:]); err != nil {
-		return nil, err
-	}
-	n := binary.BigEndian.Uint32(size[:])
-	if n > maxFrameBytes {
-		return nil, fmt.Errorf("response of %d bytes", n)
-	}
-	response := make([]byte, n)
-	_, err := io.ReadFull(c.Conn, response)
-	return response, err
 }
 
 // isDisconnect reports whether the broker closed the connection.

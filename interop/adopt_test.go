@@ -13,16 +13,19 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"odradek/conformance"
+	"odradek/torture/local"
 )
 
 // adoption is a cluster of three nodes that Kafka and Odradek run in turns.
 type adoption struct {
 	t       *testing.T
 	nodes   []*server
-	sasl    string     // address of a listener with SCRAM
-	kafka   []*program // by node
-	clients *program   // java/Adoption.java
-	rounds  string     // its directory
+	sasl    string        // address of a listener with SCRAM
+	kafka   []*local.Node // the same nodes, with logs of their own
+	clients *program      // java/Adoption.java
+	rounds  string        // its directory
 }
 
 const adoptionTimeout = 10 * time.Minute
@@ -72,7 +75,9 @@ func newAdoption(t *testing.T, isDynamic bool) *adoption {
 		voters = append(voters, fmt.Sprintf("%d@%s", i+1, controllers[i]))
 		initial = append(initial, fmt.Sprintf("%s:%dAAAAAAAAAAAAAAAAAAAAA", voters[i], i+1))
 	}
-	var formats []*program
+	jars := filepath.Dir(requireInstalled(t, "Kafka", kafkaClasses))
+	requireProgram(t, "java")
+	kafka := &local.Kafka{Jars: jars, JVM: conformance.SmallJVM, ClusterID: "b2RyYWRlay1hZG9wdC0wMQ"}
 	for i, controller := range controllers {
 		addr := freeAddr(t)
 		a.sasl = freeAddr(t)
@@ -81,26 +86,19 @@ func newAdoption(t *testing.T, isDynamic bool) *adoption {
 			fmt.Sprintf("listeners=PLAINTEXT://%s,CONTROLLER://%s,SASL_PLAINTEXT://%s", addr, controller, a.sasl),
 			fmt.Sprint("controlled.shutdown.enable=", i > 0), // the last node to stop has no quorum
 		}, adoptionProperties...)
-		format := []string{"kafka.tools.StorageTool", "format", "--cluster-id", "b2RyYWRlay1hZG9wdC0wMQ"}
+		var format []string
 		if isDynamic {
 			voters = nil
 			properties = append(properties, "controller.quorum.bootstrap.servers="+strings.Join(controllers, ","))
 			format = append(format, "--initial-controllers", strings.Join(initial, ","), "--release-version", "4.2")
 		}
 		s := newServer(t, int32(i+1), addr, controller, strings.Join(voters, ","), properties...)
-		a.nodes, formats = append(a.nodes, s), append(formats, a.java(append(format, "--config", s.Config)...))
-	}
-	for _, p := range formats {
-		<-p.exited
-		if !p.cmd.ProcessState.Success() {
-			t.Fatalf("format: %s", p.output("stdout"))
-		}
+		must(t, kafka.Format(t.Context(), s.Config, format...))
+		k := &local.Node{Identity: s.Identity, Config: s.Config, Log: s.Log + ".kafka", Kafka: kafka}
+		t.Cleanup(func() { must(t, k.Kill()) })
+		a.nodes, a.kafka = append(a.nodes, s), append(a.kafka, k)
 	}
 	return a
-}
-
-func (a *adoption) java(args ...string) *program {
-	return startBackground(a.t, smallJava(a.t, requireInstalled(a.t, "Kafka", kafkaClasses), args...)...)
 }
 
 // awaitOutput waits until a program has printed a text.
@@ -121,20 +119,41 @@ func (a *adoption) awaitOutput(p *program, text string) {
 }
 
 func (a *adoption) startKafka() {
-	a.kafka = nil
-	for _, s := range a.nodes {
-		a.kafka = append(a.kafka, a.java("-Dorg.apache.logging.log4j.level=INFO", "kafka.Kafka", s.Config))
+	for _, k := range a.kafka {
+		must(a.t, os.RemoveAll(k.Log))
+		must(a.t, k.Start())
 	}
-	for _, p := range a.kafka {
-		a.awaitOutput(p, "Kafka Server started")
+	for _, k := range a.kafka {
+		select {
+		case <-k.Ready():
+		case <-k.Exited():
+			a.t.Fatal(k.Err())
+		case <-time.After(adoptionTimeout):
+			a.t.Fatalf("Kafka does not start:\n%s", k.LogTail())
+		}
 	}
+}
+
+func (a *adoption) logOf(n *local.Node) []byte {
+	log, err := os.ReadFile(n.Log)
+	must(a.t, err)
+	return log
 }
 
 // stopKafka stops one node after the other, so that their logs and metadata logs have different ends.
 func (a *adoption) stopKafka() {
 	for _, i := range []int{2, 1, 0} {
-		a.kafka[i].end(syscall.SIGTERM)
-		a.expectNoLine(a.kafka[i].output("stdout"), `uncleanable|Encountered .* fault|Found a corrupted`)
+		must(a.t, a.kafka[i].Signal(syscall.SIGTERM))
+		a.awaitExit(a.kafka[i])
+		a.expectNoLine(a.logOf(a.kafka[i]), `uncleanable|Encountered .* fault|Found a corrupted`)
+	}
+}
+
+func (a *adoption) awaitExit(kafka *local.Node) {
+	select {
+	case <-kafka.Exited():
+	case <-time.After(2 * awaitTimeout):
+		a.t.Fatalf("Kafka does not exit:\n%s", kafka.LogTail())
 	}
 }
 
@@ -147,12 +166,9 @@ func (a *adoption) expectNoLine(log []byte, pattern string) {
 
 // expectKafkaToFail starts the wrong image on an adopted node.
 func (a *adoption) expectKafkaToFail() {
-	p := a.java("kafka.Kafka", a.nodes[0].Config)
-	select {
-	case <-p.exited:
-	case <-time.After(2 * awaitTimeout):
-	}
-	if output := p.output("stdout"); !bytes.Contains(output, []byte("No FeatureLevelRecord")) {
+	must(a.t, a.kafka[0].Start())
+	a.awaitExit(a.kafka[0])
+	if output := a.logOf(a.kafka[0]); !bytes.Contains(output, []byte("No FeatureLevelRecord")) {
 		a.t.Fatalf("Kafka on an adopted node:\n%s", tail(output))
 	}
 }
@@ -178,9 +194,7 @@ func (a *adoption) runOdradek(round int) {
 	a.round(round)
 	for _, s := range a.nodes {
 		s.stop()
-		log, err := os.ReadFile(s.Log)
-		must(a.t, err)
-		a.expectNoLine(log, `ERROR|damaged`)
+		a.expectNoLine(a.logOf(s.Node), `ERROR|damaged`)
 	}
 }
 

@@ -4,11 +4,10 @@ package interop
 
 import (
 	"context"
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
+	"math"
 	"net"
 	"net/http"
 	"slices"
@@ -21,6 +20,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/internal/frames"
 )
 
 // Topics that the requests of attackers name.
@@ -229,11 +230,7 @@ func exchange(c net.Conn, frame []byte) bool {
 	if _, err := c.Write(frame); err != nil {
 		return false
 	}
-	var size [4]byte
-	if _, err := io.ReadFull(c, size[:]); err != nil {
-		return false
-	}
-	_, err := io.CopyN(io.Discard, c, int64(binary.BigEndian.Uint32(size[:])))
+	_, err := frames.Read(c, nil, math.MaxInt32)
 	return err == nil
 }
 

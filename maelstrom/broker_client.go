@@ -2,17 +2,15 @@ package maelstrom
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/node/wire"
+	"odradek/internal/frames"
 )
 
 // brokerClient sends requests to brokers. It keeps idle connections, each of which carries one
@@ -77,26 +75,7 @@ func (c *brokerClient) roundTrip(ctx context.Context, conn net.Conn, req kmsg.Re
 	c.lastCorrelationID++
 	id := c.lastCorrelationID
 	c.mu.Unlock()
-	if _, err := conn.Write(wire.AppendRequest(nil, id, "maelstrom", req)); err != nil {
-		return nil, err
-	}
-	var size [4]byte
-	if _, err := io.ReadFull(conn, size[:]); err != nil {
-		return nil, err
-	}
-	n := binary.BigEndian.Uint32(size[:])
-	if n > wire.MaxResponse {
-		return nil, fmt.Errorf("response of %d bytes exceeds the limit", n)
-	}
-	frame := make([]byte, n)
-	if _, err := io.ReadFull(conn, frame); err != nil {
-		return nil, err
-	}
-	resp, got, err := wire.ParseResponse(frame, req)
-	if err == nil && got != id {
-		err = fmt.Errorf("received the response to request %d, want %d", got, id)
-	}
-	return resp, err
+	return frames.RoundTrip(conn, id, "maelstrom", req)
 }
 
 // closeIdle closes the idle connections.

@@ -2,12 +2,13 @@ package main
 
 import (
 	"bytes"
-	"encoding/binary"
-	"errors"
 	"io"
 	"net"
 	"strings"
 	"testing"
+
+	"odradek/internal/frames"
+	"odradek/node/wire"
 )
 
 // A proxy between node and client corrupts a value.
@@ -66,14 +67,11 @@ func proxyConn(c net.Conn, to string, good, bad []byte) error {
 		s.Close()
 	}()
 	for {
-		var size [4]byte
-		if _, err := io.ReadFull(s, size[:]); err != nil {
+		frame, err := frames.Read(s, nil, wire.MaxResponse)
+		if err != nil {
 			return err
 		}
-		frame := make([]byte, binary.BigEndian.Uint32(size[:]))
-		_, rerr := io.ReadFull(s, frame)
-		_, werr := c.Write(append(size[:], bytes.ReplaceAll(frame, good, bad)...))
-		if err := errors.Join(rerr, werr); err != nil {
+		if _, err := c.Write(frames.WithSize(bytes.ReplaceAll(frame, good, bad))); err != nil {
 			return err
 		}
 	}

@@ -135,7 +135,7 @@ func (s Setup) newNode(i int, addrs, advertised []string) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.kafka, n.OnLog = s.Kafka, s.OnLog
+	n.Kafka, n.OnLog = s.Kafka, s.OnLog
 	if s.Wrapper != nil {
 		n.Wrapper = s.Wrapper(n.ID)
 	}
@@ -166,7 +166,7 @@ func (c *Cluster) Stop() (err error) {
 // Close kills all nodes, closes the proxies and unmounts the disk images. It removes no file.
 func (c *Cluster) Close() (err error) {
 	for _, n := range c.Nodes {
-		err = errors.Join(err, n.kill())
+		err = errors.Join(err, n.Kill())
 		if n.disk != nil {
 			err = errors.Join(err, n.disk.unmount())
 		}

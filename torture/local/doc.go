@@ -1,5 +1,5 @@
 // Package local runs "odradek serve", or Apache Kafka, as processes on this machine, and injects faults into them.
-// All tests and benchmarks that need such a process of Odradek start it with this package.
+// All commands, tests and benchmarks that need such a process start it with this package.
 //
 //	NewNode -> Start -> AwaitReady -> Signal, Wait, Start again -> Stop
 //	Start: the same for a Cluster of n nodes, each broker and controller -> Inject, Heal -> Close

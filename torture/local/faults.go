@@ -63,7 +63,7 @@ func (c *Cluster) Inject(_ context.Context, kind string, ids []int32) (err error
 	}
 	for _, id := range ids {
 		c.Nodes[id-1].isKilled = c.Nodes[id-1].IsRunning()
-		err = errors.Join(err, c.Nodes[id-1].kill())
+		err = errors.Join(err, c.Nodes[id-1].Kill())
 	}
 	return err
 }

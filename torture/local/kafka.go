@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os/exec"
@@ -10,9 +11,10 @@ import (
 
 // Kafka says how to run Apache Kafka 4.
 type Kafka struct {
-	Jars     string   // directory with its jars, such as libs in its distribution
-	JVM      []string // flags of the JVM
-	Features []string // levels to format the storage with, such as transaction.version=1
+	Jars      string   // directory with its jars, such as libs in its distribution
+	JVM       []string // flags of the JVM
+	Features  []string // levels to format the storage with, such as transaction.version=1
+	ClusterID string   // "": a fixed one
 }
 
 const kafkaClusterID = "b2RyYWRlay1sb2NhbC0wMQ"
@@ -22,9 +24,10 @@ func (k *Kafka) command(class string, args ...string) []string {
 	return slices.Concat([]string{"java"}, k.JVM, []string{logging, "-cp", filepath.Join(k.Jars, "*"), class}, args)
 }
 
-// format runs Kafka's storage tool for the node with this configuration file.
-func (k *Kafka) format(ctx context.Context, config string) error {
-	args := k.command("kafka.tools.StorageTool", "format", "--cluster-id", kafkaClusterID, "--config", config)
+// Format runs Kafka's storage tool, with further flags, for the node with this configuration file.
+func (k *Kafka) Format(ctx context.Context, config string, flags ...string) error {
+	id := cmp.Or(k.ClusterID, kafkaClusterID)
+	args := append(k.command("kafka.tools.StorageTool", "format", "--cluster-id", id, "--config", config), flags...)
 	for _, feature := range k.Features {
 		args = append(args, "--feature", feature)
 	}

@@ -3,6 +3,7 @@ package local
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,19 +44,23 @@ func Alone() (Identity, error) {
 // Node is a node whose process can be stopped and started again. Its process ends with the one that started it.
 type Node struct {
 	Identity
-	Config string // path of server.properties
+	Config string // path of server.properties; "": Args have all settings
 	Data   string // log.dirs
-	Log    string // path of the file with the output of all its processes
+	Log    string // path of the file with the output of all its processes; "": none
 
 	// These may be changed before a start.
 	Binary  string                    // path of odradek
+	Kafka   *Kafka                    // not nil: the process is Apache Kafka instead of Binary
 	Wrapper []string                  // command that runs the binary, such as strace
 	Args    []string                  // further arguments of "odradek serve"
 	Env     []string                  // further environment variables, KEY=value
 	Debug   string                    // address of profiles and runtime metrics; "" if disabled
 	OnLog   func(id int, line string) // gets each line of the output, from another goroutine; may be nil
 
-	kafka         *Kafka    // not nil: the process is Apache Kafka instead of Binary
+	// IsForeground lets the process get the signals of the terminal. If its parent dies, it then gets SIGTERM
+	// instead of SIGKILL.
+	IsForeground bool
+
 	disk          *disk     // mounted at Data; nil if no fault needs it
 	isKilled      bool      // a fault has ended the last process
 	cmd           *exec.Cmd // nil: it was never started
@@ -65,6 +70,8 @@ type Node struct {
 const (
 	startTimeout = time.Minute
 	stopTimeout  = 20 * time.Second
+
+	terminatedJVM = 128 + int(syscall.SIGTERM) // the exit code of a JVM after its shutdown hooks
 )
 
 // NewNode writes the configuration of a node to dir, where its data and its log will be, too. properties are
@@ -90,8 +97,8 @@ func (n *Node) prepareStorage(ctx context.Context) (err error) {
 	if n.disk != nil {
 		err = n.disk.create()
 	}
-	if err == nil && n.kafka != nil {
-		err = n.kafka.format(ctx, n.Config)
+	if err == nil && n.Kafka != nil {
+		err = n.Kafka.Format(ctx, n.Config)
 	}
 	if err == nil && n.disk != nil {
 		err = run(ctx, "sync", "-f", n.Data)
@@ -102,19 +109,34 @@ func (n *Node) prepareStorage(ctx context.Context) (err error) {
 	return nil
 }
 
+// Command returns the program and the arguments that Start runs.
+func (n *Node) Command() []string {
+	command := []string{n.Binary, "serve"}
+	switch {
+	case n.Kafka != nil:
+		command = n.Kafka.command("kafka.Kafka", n.Config)
+	case n.Config != "":
+		command = append(command, "--config", n.Config)
+	}
+	command = slices.Concat(n.Wrapper, command, n.Args)
+	if n.Debug != "" {
+		command = append(command, "--debug", n.Debug)
+	}
+	return command
+}
+
 // Start starts the node's process.
 func (n *Node) Start() error {
-	command, readyText := []string{n.Binary, "serve", "--config", n.Config}, "ready at"
-	if n.kafka != nil {
-		command, readyText = n.kafka.command("kafka.Kafka", n.Config), "Kafka Server started"
-	}
-	args := slices.Concat(n.Wrapper, command, n.Args)
-	if n.Debug != "" {
-		args = append(args, "--debug", n.Debug)
+	args, readyText := n.Command(), "ready at"
+	if n.Kafka != nil {
+		readyText = "Kafka Server started"
 	}
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env, cmd.SysProcAttr = append(os.Environ(), n.Env...), processAttributes()
-	log, err := os.OpenFile(n.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if n.IsForeground {
+		cmd.SysProcAttr = foregroundAttributes()
+	}
+	log, err := os.OpenFile(cmp.Or(n.Log, os.DevNull), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
 	}
@@ -175,7 +197,7 @@ func (n *Node) awaitReady(ctx context.Context) error {
 	case <-n.exited:
 		return n.Err()
 	case <-ctx.Done():
-		return fmt.Errorf("node %d is not ready: %w; end of its log:\n%s", n.ID, ctx.Err(), n.LogTail())
+		return fmt.Errorf("node %d is not ready: %w%s", n.ID, ctx.Err(), n.endOfLog())
 	}
 }
 
@@ -185,14 +207,30 @@ func (n *Node) LogTail() string {
 	return string(text[max(0, len(text)-4000):])
 }
 
+// endOfLog returns the last part of an error message.
+func (n *Node) endOfLog() string {
+	if n.Log == "" {
+		return ""
+	}
+	return "; end of its log:\n" + n.LogTail()
+}
+
 // Err returns an error with the end of the log if the process has exited, and otherwise nil.
 func (n *Node) Err() error {
 	select {
 	case <-n.exited:
-		return fmt.Errorf("node %d has exited (%v); end of its log:\n%s", n.ID, n.cmd.ProcessState, n.LogTail())
+		return fmt.Errorf("node %d has exited (%v)%s", n.ID, n.cmd.ProcessState, n.endOfLog())
 	default:
 		return nil
 	}
+}
+
+// ExitStatus returns how the process has ended, or nil if it is running.
+func (n *Node) ExitStatus() *os.ProcessState {
+	if n.cmd == nil || n.IsRunning() {
+		return nil
+	}
+	return n.cmd.ProcessState
 }
 
 // IsRunning reports whether a process was started and has not exited.
@@ -210,25 +248,25 @@ func (n *Node) Wait() error {
 	case <-n.exited:
 		return nil
 	case <-time.After(stopTimeout):
-		return fmt.Errorf("node %d did not exit within %v; end of its log:\n%s", n.ID, stopTimeout, n.LogTail())
+		return fmt.Errorf("node %d did not exit within %v%s", n.ID, stopTimeout, n.endOfLog())
 	}
 }
 
-// Stop sends SIGTERM, like an init system, and returns an error unless the process exits with 0 in time. It kills
+// Stop sends SIGTERM, like an init system, and returns an error unless the process exits cleanly in time. It kills
 // one that does not.
 func (n *Node) Stop() error {
 	n.terminate()
 	if err := n.Wait(); err != nil {
 		return errors.Join(err, n.Signal(syscall.SIGKILL), n.Wait())
 	}
-	if !n.cmd.ProcessState.Success() {
+	if code := n.cmd.ProcessState.ExitCode(); code != 0 && (n.Kafka == nil || code != terminatedJVM) {
 		return n.Err()
 	}
 	return nil
 }
 
-// kill ends the process, if there is one, with SIGKILL.
-func (n *Node) kill() error {
+// Kill ends the process, if there is one, with SIGKILL.
+func (n *Node) Kill() error {
 	if !n.IsRunning() {
 		return nil
 	}

@@ -15,6 +15,11 @@ func processAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
 }
 
+// foregroundAttributes let a child shut down when this process ends, even by SIGKILL.
+func foregroundAttributes() *syscall.SysProcAttr {
+	return &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
+}
+
 // shutDownFileSystem stops all writes of the ext4 file system at dir, without a flush of its data or its journal.
 func shutDownFileSystem(dir string) error {
 	const shutdown, noLogFlush = 0x8004587d, 2 // EXT4_IOC_SHUTDOWN, EXT4_GOING_FLAGS_NOLOGFLUSH

@@ -1,9 +1,10 @@
 package sasl
 
 import (
-	"encoding/binary"
 	"errors"
 	"io"
+
+	"odradek/internal/frames"
 )
 
 // ErrFrameSize usually means that the two sides do not use the same security protocol.
@@ -13,16 +14,9 @@ var ErrFrameSize = errors.New(
 // ReadFrame reads one frame of at most limit bytes during a login, and nothing after it. Its memory grows
 // with the bytes that arrive.
 func ReadFrame(r io.Reader, limit int) ([]byte, error) {
-	var size uint32
-	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
-		return nil, err
-	}
-	if int64(size) > int64(limit) {
+	frame, err := frames.Read(r, nil, limit)
+	if errors.Is(err, frames.ErrTooLarge) {
 		return nil, ErrFrameSize
-	}
-	frame, err := io.ReadAll(io.LimitReader(r, int64(size)))
-	if err == nil && len(frame) < int(size) {
-		err = io.ErrUnexpectedEOF
 	}
 	return frame, err
 }

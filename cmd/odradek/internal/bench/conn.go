@@ -3,14 +3,13 @@ package bench
 import (
 	"bufio"
 	"context"
-	"encoding/binary"
 	"fmt"
-	"io"
 	"net"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/internal/frames"
 	"odradek/node/wire"
 )
 
@@ -50,22 +49,12 @@ func (c *conn) readFrame() ([]byte, error) {
 			return nil, err
 		}
 	}
-	var size [4]byte
-	if _, err := io.ReadFull(c.in, size[:]); err != nil {
+	frame, err := frames.Read(c.in, c.frame, maxFrameSize)
+	if err != nil {
 		return nil, fmt.Errorf("response from %s: %w", c.RemoteAddr(), err)
 	}
-	n := int(binary.BigEndian.Uint32(size[:]))
-	if n > maxFrameSize {
-		return nil, fmt.Errorf("response from %s: size %d exceeds the limit", c.RemoteAddr(), n)
-	}
-	if n > cap(c.frame) {
-		c.frame = make([]byte, n)
-	}
-	c.frame = c.frame[:n]
-	if _, err := io.ReadFull(c.in, c.frame); err != nil {
-		return nil, fmt.Errorf("response from %s: %w", c.RemoteAddr(), err)
-	}
-	return c.frame, nil
+	c.frame = frame
+	return frame, nil
 }
 
 // roundTrip sends a request and returns its response, which aliases the read buffer.
@@ -82,9 +71,5 @@ func (c *conn) readResponse(correlation int32, req kmsg.Request) (kmsg.Response,
 	if err != nil {
 		return nil, err
 	}
-	resp, got, err := wire.ParseResponse(frame, req)
-	if err == nil && got != correlation {
-		err = fmt.Errorf("response has correlation id %d, want %d", got, correlation)
-	}
-	return resp, err
+	return frames.ParseResponse(frame, correlation, req)
 }

@@ -1,24 +1,19 @@
 package dev
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"runtime"
 	"sync"
-	"syscall"
 	"time"
 
 	"odradek/cmd/odradek/internal/console"
+	"odradek/torture/local"
 )
 
-const (
-	stopTimeout  = 15 * time.Second // longer than a node's own shutdown timeout
-	restartDelay = time.Second
-)
+const restartDelay = time.Second
 
 // Cluster runs the nodes of a plan.
 type Cluster struct {
@@ -75,37 +70,28 @@ func (c *Cluster) superviseNode(ctx context.Context, node int) error {
 // runNode runs a node's process until it exits. It returns an error only if the process could not
 // be started, or did not exit cleanly after SIGTERM.
 func (c *Cluster) runNode(ctx context.Context, node int) error {
-	args := c.serveArgs(node)
-	cmd := exec.CommandContext(ctx, c.Binary, args...)
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	cmd.WaitDelay = stopTimeout
-	terminateWithParent(cmd)
-	lines, w := io.Pipe()
-	cmd.Stdout, cmd.Stderr = w, w
-	if err := cmd.Start(); err != nil {
-		return fmt.Errorf("node %d: %w", node, err)
+	hasStarted := make(chan struct{})
+	n := &local.Node{Binary: c.Binary, Args: c.serveArgs(node), IsForeground: true}
+	n.ID = node
+	n.OnLog = func(node int, line string) {
+		<-hasStarted
+		c.printLine(node, line)
 	}
-	c.printLine(node, fmt.Sprintf("started at %s, process %d", c.Addr(node), cmd.Process.Pid))
-	copied := make(chan struct{})
-	go func() {
-		for s := bufio.NewScanner(lines); s.Scan(); {
-			c.printLine(node, s.Text())
-		}
-		_, _ = io.Copy(io.Discard, lines) // after a line too long for the scanner
-		close(copied)
-	}()
-	err := cmd.Wait()
-	w.Close()
-	<-copied
+	if err := n.Start(); err != nil {
+		return err
+	}
+	c.printLine(node, fmt.Sprintf("started at %s, process %d", c.Addr(node), n.Pid()))
+	close(hasStarted)
+	select {
+	case <-ctx.Done():
+	case <-n.Exited():
+	}
 	if ctx.Err() != nil {
-		if cmd.ProcessState.Success() {
-			return nil
-		}
-		return fmt.Errorf("node %d: %w", node, err)
+		return n.Stop()
 	}
-	c.printLine(node, "EXITED: "+cmd.ProcessState.String())
+	c.printLine(node, "EXITED: "+n.ExitStatus().String())
 	if !c.Restart {
-		c.printLine(node, "start it again with: "+console.ShellQuote(c.Binary)+" "+console.ShellQuote(args...))
+		c.printLine(node, "start it again with: "+console.ShellQuote(n.Command()...))
 	}
 	return nil
 }

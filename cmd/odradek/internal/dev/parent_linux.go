@@ -5,7 +5,7 @@ import (
 	"syscall"
 )
 
-// terminateWithParent makes the kernel send SIGTERM to the node when this process dies, even by
+// terminateWithParent makes the kernel send SIGTERM to the child when this process dies, even by
 // SIGKILL.
 func terminateWithParent(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}

@@ -4,5 +4,5 @@ package dev
 
 import "os/exec"
 
-// terminateWithParent does nothing: on this system a node survives a killed parent.
+// terminateWithParent does nothing: on this system a child survives a killed parent.
 func terminateWithParent(*exec.Cmd) {}

@@ -93,13 +93,13 @@ func (p Plan) BootstrapServers() string {
 	return strings.Join(all, ",")
 }
 
-// serveArgs returns the arguments of `odradek` that run a node.
+// serveArgs returns the arguments of `odradek serve` that run a node.
 func (p Plan) serveArgs(node int) []string {
 	var voters []string
 	for i := range p.Nodes {
 		voters = append(voters, fmt.Sprintf("%d@%s", i+1, p.controllerAddr(i+1)))
 	}
-	args := []string{"serve", "--data", p.nodeDir(node)}
+	args := []string{"--data", p.nodeDir(node)}
 	for _, o := range append([]string{
 		fmt.Sprintf("node.id=%d", node),
 		"controller.quorum.voters=" + strings.Join(voters, ","),
