@@ -24,7 +24,7 @@ const (
 	Reset                     // File: allows writes again after a failure (see ErrSkipped)
 	SyncDir                   // Path: makes the entries of the directory durable
 	Mkdir                     // Path. The parent must exist; an existing directory is not an error
-	Rename                    // Path, To. Files and directories; replaces To
+	Rename                    // Path, To. Files and directories; replaces To, atomically only if both are files
 	Remove                    // Path, with everything in it; a missing path is not an error
 	List                      // Path, To -> Entries. Files whose names sort before To get no size, which is faster
 	FreeSpace                 // Path of a directory -> Size, Capacity: free and all bytes of its disk

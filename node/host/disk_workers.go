@@ -1,6 +1,7 @@
 package host
 
 import (
+	"path"
 	"slices"
 	"sync"
 
@@ -28,10 +29,10 @@ type workerPool struct {
 const maxWaitingWorkers = 8
 
 // poolOf returns the pool of the innermost directory that contains a path.
-func (d *disk) poolOf(path string) *workerPool {
-	found := d.pools[0]
+func (d *disk) poolOf(name string) *workerPool {
+	name, found := path.Clean(name), d.pools[0]
 	for _, p := range d.pools[1:] {
-		if len(p.dir.path) > len(found.dir.path) && p.dir.contains(path) {
+		if len(p.dir.path) > len(found.dir.path) && isInside(name, p.dir.path) {
 			found = p
 		}
 	}

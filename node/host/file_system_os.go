@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 
 	"odradek/node/env"
@@ -85,7 +86,7 @@ func (f *osFile) Reserve(off, size int64) error { return reserve(f.fd, off, size
 // SyncDir makes the entries of a directory durable. It returns errors.ErrUnsupported if the file
 // system does not support this, as some read-only ones.
 func (osFileSystem) SyncDir(path string) error {
-	dir, err := os.Open(filepath.FromSlash(path))
+	dir, err := os.OpenFile(filepath.FromSlash(path), os.O_RDONLY|syscall.O_DIRECTORY, 0)
 	if err != nil {
 		return err
 	}
@@ -110,10 +111,15 @@ func (osFileSystem) Mkdir(path string) error {
 	return err
 }
 
-// Rename replaces the target. This is atomic for files and empty directories. Any other target is
-// removed first.
+// Rename replaces the target. This is atomic if both are files. Any other target is removed first.
 func (l osFileSystem) Rename(from, to string) error {
-	from, to = filepath.FromSlash(from), filepath.FromSlash(to)
+	from, to = filepath.Clean(from), filepath.Clean(to)
+	if isInside(from, to) || isInside(to, from) { // removing the target would destroy files of the source
+		if _, err := os.Lstat(from); err != nil || from == to {
+			return err
+		}
+		return syscall.EINVAL
+	}
 	err := os.Rename(from, to)
 	if err == nil || errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -125,6 +131,12 @@ func (l osFileSystem) Rename(from, to string) error {
 		return err
 	}
 	return os.Rename(from, to)
+}
+
+// isInside reports whether a path is a directory, or lies below it. Both are without redundant elements.
+func isInside(path, dir string) bool {
+	rest, hasPrefix := strings.CutPrefix(path, dir)
+	return hasPrefix && (rest == "" || rest[0] == '/')
 }
 
 // isTargetInTheWay reports whether a Rename failed because of its target.

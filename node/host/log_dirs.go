@@ -3,7 +3,6 @@ package host
 import (
 	"path"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"odradek/node/env"
@@ -39,12 +38,6 @@ func newLogDirs(cfg Config) (dirs []*logDir, other FileSystem) {
 		dirs = append(dirs, dir)
 	}
 	return dirs, newCache()
-}
-
-// contains reports whether a path is the directory, or lies below it.
-func (dir *logDir) contains(name string) bool {
-	rest, hasPrefix := strings.CutPrefix(path.Clean(name), dir.path)
-	return hasPrefix && (rest == "" || rest[0] == '/')
 }
 
 // checkStall tells machine 0 of the begin and the end of a stall of a directory. Operations that wait for a file

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"maps"
 	"math/rand/v2"
+	"path"
 	"slices"
+	"strings"
 
 	"odradek/faults"
 	"odradek/node/env"
@@ -161,13 +163,7 @@ func (d *Disk) executeOnPath(op *env.Disk, done *env.DiskDone) error {
 	case env.Mkdir:
 		return d.mkdir(op)
 	case env.Rename:
-		replaced := d.tree.find(op.To, false).size()
-		if !d.tree.rename(op.Path, op.To) {
-			return env.ErrNotExist
-		}
-		if op.Path != op.To {
-			d.release(replaced)
-		}
+		return d.rename(op)
 	case env.FreeSpace:
 		return d.free(op, done)
 	case env.Remove:
@@ -182,10 +178,10 @@ func (d *Disk) executeOnPath(op *env.Disk, done *env.DiskDone) error {
 func (d *Disk) open(op *env.Disk, done *env.DiskDone) error {
 	n := d.tree.find(op.Path, false)
 	switch {
+	case n != nil && op.Flags&env.Create != 0 && op.Flags&env.Exclusive != 0:
+		return env.ErrExist
 	case n != nil && n.dir:
 		return &env.IOError{Kind: op.Kind, Path: op.Path, Err: errors.New("is a directory")}
-	case n != nil && op.Flags&env.Exclusive != 0:
-		return env.ErrExist
 	case n == nil && op.Flags&env.Create == 0:
 		return env.ErrNotExist
 	case n == nil && d.full && d.freeBytes == 0:
@@ -201,6 +197,27 @@ func (d *Disk) open(op *env.Disk, done *env.DiskDone) error {
 	}
 	d.files[op.File] = &handle{node: n, path: op.Path, readOnly: op.Flags&env.ReadOnly != 0}
 	done.Size = n.flushedSize()
+	return nil
+}
+
+// rename renames a file or directory. As in node/host, only a file replaces another one atomically.
+func (d *Disk) rename(op *env.Disk) error {
+	source, target := d.tree.find(op.Path, false), d.tree.find(op.To, false)
+	switch {
+	case source == nil:
+		return env.ErrNotExist
+	case op.Path == op.To:
+		return nil
+	case strings.HasPrefix(op.To, op.Path+"/") || strings.HasPrefix(op.Path, op.To+"/"):
+		return &env.IOError{Kind: op.Kind, Path: op.Path, Err: errors.New("invalid argument")}
+	}
+	d.release(target.size())
+	if target != nil && (target.dir || source.dir) {
+		d.tree.remove(op.To)
+	}
+	if !d.tree.rename(op.Path, op.To) {
+		return env.ErrNotExist
+	}
 	return nil
 }
 
@@ -220,13 +237,22 @@ func (d *Disk) mkdir(op *env.Disk) error {
 	if d.full && d.freeBytes == 0 && d.tree.find(op.Path, false) == nil {
 		return env.ErrNoSpace
 	}
-	if dir, _ := d.tree.parent(op.Path); dir == nil {
+	if dir, _ := d.tree.parent(op.Path); dir == nil && !d.isBelowFile(op.Path) {
 		return env.ErrNotExist
 	}
 	if !d.tree.mkdir(op.Path) {
 		return env.ErrExist
 	}
 	return nil
+}
+
+// isBelowFile reports whether a file is in the place of one of the directories of a path.
+func (d *Disk) isBelowFile(name string) bool {
+	parent := path.Dir(name)
+	if n := d.tree.find(parent, false); n != nil {
+		return !n.dir
+	}
+	return parent != name && d.isBelowFile(parent)
 }
 
 func (d *Disk) list(op *env.Disk, done *env.DiskDone) error {

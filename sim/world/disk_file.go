@@ -57,7 +57,7 @@ func (d *Disk) read(h *handle, op *env.Disk, done *env.DiskDone) error {
 
 // change executes a write, sync or truncation.
 func (d *Disk) change(h *handle, op *env.Disk, done *env.DiskDone) error {
-	if h.readOnly && op.Kind != env.Sync {
+	if h.readOnly && (op.Kind == env.Truncate || len(op.Data) > 0) {
 		return &env.IOError{Kind: op.Kind, Path: h.path, Err: errors.New("file is open for reading only")}
 	}
 	switch op.Kind {

@@ -206,6 +206,11 @@ func (n *inode) syncSome(rng *rand.Rand) {
 		return
 	}
 	n.diverge()
+	if rng.IntN(3) == 0 {
+		n.dirty = mixPages(rng, n.dirty, int64(len(n.durable)))
+		n.sync()
+		return
+	}
 	n.dirty = keepSome(rng, n.dirty)
 	if last := len(n.dirty) - 1; last >= 0 && rng.IntN(2) == 0 {
 		n.dirty = append(n.dirty[:last], n.dirty[last].tear(rng, len(n.durable))...)

@@ -131,6 +131,7 @@ func (x *inspection) beginAtRecoveryPoint() (segments []*segment.Segment, positi
 	}
 	first := segments[0]
 	switch {
+	case x.HasPoint && first.Base > p.Offset && p.Offset <= p.Start: // the name of the oldest segment was not durable
 	case !x.HasPoint || first.Base > p.Offset:
 		s.End = first.Base
 	case first.Base == p.Offset:
