@@ -165,7 +165,7 @@ func (cs *connections) sent(ev env.Sent) {
 func (cs *connections) disconnected(ev env.ConnClosed) {
 	if ev.Unreadable != 0 {
 		for shard := range cs.node.shards {
-			cs.machine.SendMessage(shard+1, replicas.VerifyFile{File: ev.Unreadable})
+			cs.machine.SendMessage(shard+1, replicas.VerifyFile{File: ev.Unreadable, DeviceErr: ev.DeviceErr})
 		}
 	}
 	if c := cs.byID[ev.Conn]; c != nil {

@@ -46,6 +46,7 @@ type (
 	ConnClosed struct {
 		Conn       ConnID
 		Unreadable FileID // the file of a reply whose range could not be read, if that closed it; otherwise 0
+		DeviceErr  error  // the error of its disk; nil: the file is too short
 	}
 
 	// Wake reports that the time of the last WakeAt has come. It may be early or outdated, so the

@@ -72,6 +72,7 @@ type conn struct {
 	lastSent     env.Event   // used again while responses have the same size, which saves an allocation
 	corked       bool        // see cork
 	unreadable   env.FileID  // see env.ConnClosed
+	deviceErr    error       // the same
 }
 
 // errNoHalfClose means that a Network has connections without CloseWrite.
@@ -162,7 +163,7 @@ func (c *conn) closeHalf() {
 	c.releaseMemory()
 	c.host.conns.remove(c)
 	if !c.isUnreported {
-		c.mailbox.put(env.ConnClosed{Conn: c.id, Unreadable: c.unreadable})
+		c.mailbox.put(env.ConnClosed{Conn: c.id, Unreadable: c.unreadable, DeviceErr: c.deviceErr})
 	}
 }
 

@@ -118,6 +118,9 @@ func (c *conn) rangeFailed(p env.Part, err error) error {
 	if errors.Is(err, errFileTooShort) {
 		c.unreadable = p.File
 	}
+	if errors.Is(err, syscall.EIO) {
+		c.unreadable, c.deviceErr = p.File, err
+	}
 	return err
 }
 

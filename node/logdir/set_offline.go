@@ -35,7 +35,8 @@ func (s *Set) IsOffline(dir string) bool { return s.offline[dir] }
 // CheckAnyOnline returns an error with all reasons if no log directory is left.
 func (s *Set) CheckAnyOnline() error {
 	if len(s.offline) == len(s.node.Config.LogDirs) {
-		return fmt.Errorf("all log directories are offline: %s", strings.Join(s.failures, "; "))
+		return fmt.Errorf("all log directories are offline: %s. To run again, repair or replace the disks, "+
+			"and start the node (docs/recovery.md)", strings.Join(s.failures, "; "))
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"odradek/node/partition"
 	"odradek/node/record"
 	"odradek/node/storage"
+	"odradek/node/storage/diskio"
 	"odradek/node/tier"
 )
 
@@ -206,12 +207,16 @@ func (r *Replica) canServeNow(offsetsOnly bool) bool {
 // readLog runs a task that reads the log. The log stays open until it ends, and fails if a file is missing.
 func (r *Replica) readLog(run func(*env.Task) error, done func(error)) {
 	r.activeReads++
+	dir := r.files.dir
 	r.s.Start(run, func(err error) {
 		r.activeReads--
 		r.lastUsed = r.s.Now.Mono
 		done(err)
 		if errors.Is(err, env.ErrNotExist) {
 			r.scrubFailed(err)
+		}
+		if diskio.IsDeviceError(err) { // other replicas must take over
+			r.s.shard.reportDir(dir, err)
 		}
 	})
 }

@@ -3,6 +3,7 @@ package replicas
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -87,13 +88,20 @@ func (c *scrubber) read(t *env.Task, left int64) error {
 	return nil
 }
 
-// VerifyFile tells a shard that a file was shorter than the range of a response. It may be a file of another shard.
-type VerifyFile struct{ File env.FileID }
+// VerifyFile tells a shard that the range of a response could not be read. It may be in a file of another shard.
+type VerifyFile struct {
+	File      env.FileID
+	DeviceErr error // nil: the file was shorter than the range
+}
 
-// Receive checks the end of the segment with that file. Otherwise consumers would send the same fetch for ever.
+// Receive checks the end of the segment with that file, or takes its failed disk offline. Otherwise consumers would
+// send the same fetch for ever.
 func (m VerifyFile) Receive(s *Set, _ int) {
 	for r := range s.replicas.openLogs() {
-		if last, found := r.log.Scrubber().LastOffsetIn(m.File); found {
+		last, found := r.log.Scrubber().LastOffsetIn(m.File)
+		if found && m.DeviceErr != nil {
+			s.shard.reportDir(r.files.dir, fmt.Errorf("%s: %w", r.Path(), m.DeviceErr))
+		} else if found {
 			r.Verify(last)
 		}
 	}
