@@ -195,7 +195,8 @@ func isRefusal(err error) bool {
 		kerr.StaleMemberEpoch, kerr.FencedMemberEpoch}, err)
 }
 
-// consume takes one step with a partition: it learns where to start, or it fetches and commits.
+// consume takes one step with a partition: it learns where to start, or it fetches, commits, and reads the
+// committed offset back.
 func (m *member) consume(partition int32) error {
 	r := m.owned[partition]
 	if r == nil {
@@ -210,7 +211,11 @@ func (m *member) consume(partition int32) error {
 	if len(records) == 0 {
 		return err
 	}
-	return m.commit(partition, records[len(records)-1].Offset+1)
+	if err := m.commit(partition, records[len(records)-1].Offset+1); err != nil {
+		return err
+	}
+	_, err = m.fetchOffset(m.connected, partition) // the next commit would hide the loss of this one
+	return err
 }
 
 // commit commits an offset, with metadata that identifies the commit.

@@ -189,6 +189,27 @@ func TestOffsetsThatAreNotReturnedAreFound(t *testing.T) {
 	}
 }
 
+func TestOneCommitThatIsAcknowledgedButNotStoredIsFound(t *testing.T) {
+	for _, workload := range []string{classicWorkload, consumerWorkload} {
+		t.Run(workload, func(t *testing.T) {
+			f := startFake(t, workload)
+			var requests atomic.Int32
+			intercept(f, func(req *kmsg.OffsetCommitRequest) kmsg.Response {
+				if requests.Add(1) > 1 {
+					return nil
+				}
+				topic, resp := req.Topics[0], req.ResponseKind().(*kmsg.OffsetCommitResponse)
+				resp.Topics = []kmsg.OffsetCommitResponseTopic{{
+					Topic: topic.Topic, TopicID: topic.TopicID,
+					Partitions: []kmsg.OffsetCommitResponseTopicPartition{{Partition: topic.Partitions[0].Partition}},
+				}}
+				return resp
+			})
+			f.expectAnomaly("committed-vanished", "recover")
+		})
+	}
+}
+
 // refuseWrites lets the brokers refuse all records while they have a fault.
 func (f *fake) refuseWrites() {
 	intercept(f, func(req *kmsg.ProduceRequest) kmsg.Response {
