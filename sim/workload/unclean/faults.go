@@ -25,6 +25,8 @@ type follower struct {
 	kafka.Partition
 	client *client.Client
 
+	partitionEpoch int32 // the highest that it has seen
+
 	read  []entry // by offset
 	epoch int32   // in which the leader has confirmed them; -1: none
 	acked []ackedRecord
@@ -100,6 +102,10 @@ func (x *follower) call(s *client.Script, p *meta.Partition, req kmsg.Request) k
 
 // poll reads further records, and returns the high watermark, or -1. Without a leader it requests an election.
 func (x *follower) poll(s *client.Script, p *meta.Partition) int64 {
+	if p.PartitionEpoch < x.partitionEpoch { // the nodes with newer metadata are down
+		return -1
+	}
+	x.partitionEpoch = p.PartitionEpoch
 	if p.Leader < 0 {
 		req := &kmsg.ElectLeadersRequest{Version: 2, TimeoutMillis: 100, ElectionType: 1}
 		req.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: x.Topic, Partitions: []int32{x.Index}}}
@@ -164,8 +170,11 @@ func (x *follower) write(s *client.Script, p *meta.Partition) {
 	b := kafka.BuildBatch(record.NewBuilder(nil), []record.Record{r})
 	req := &kmsg.ProduceRequest{Version: 9, Acks: -1, TimeoutMillis: 50}
 	kafka.AddProducePartition(req, x.Partition, b)
+	leader := x.Nodes[p.Leader-1]
+	process := leader.Incarnation()
 	resp, ok := x.call(s, p, req).(*kmsg.ProduceResponse)
-	if now := x.NewestPartition(x.Partition); ok && now != nil && now.PartitionEpoch == p.PartitionEpoch {
+	now := x.NewestPartition(x.Partition)
+	if ok && leader.Incarnation() == process && now != nil && now.PartitionEpoch == p.PartitionEpoch {
 		_, offset := kafka.PartitionResult(resp, x.Partition)
 		x.acked = append(x.acked, ackedRecord{entry{p.LeaderEpoch, b.CRC()}, offset, len(p.ISR) == len(p.Replicas)})
 	}
