@@ -44,8 +44,11 @@ func appendObjects(
 		return append(all, Object{key, int(o.Bytes) + int(o.IndexBytes), false, t, offsets})
 	}
 	all = append(all, Object{key, int(o.IndexBytes), true, t, offsets})
+	if store.IsDamaged(key) {
+		return all
+	}
 	data, _ := store.Object(key)
-	entries, _ := tier.DecodePage(data, o) // a damaged page has none
+	entries, _ := tier.DecodePage(data, o) // package invariant reports other damage
 	for i := range entries {
 		all = appendObjects(all, store, t, p, &entries[i])
 	}
