@@ -17,8 +17,8 @@ import (
 	"odradek/node/meta"
 	"odradek/node/quorum"
 	"odradek/node/storage"
-	"odradek/node/tier/bucket"
 	"odradek/node/storage/epochs"
+	"odradek/node/tier/bucket"
 )
 
 var (
