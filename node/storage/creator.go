@@ -25,7 +25,7 @@ type creator struct {
 
 	dirExists     bool             // the log's directory exists
 	inManifest    bool             // the manifest lists the log, or is being updated
-	dirCreated    env.OpID         // the operation that created the directory and partition.metadata
+	dirCreated    env.OpID         // the last operation that created the directory and its first files
 	registerAfter *segment.Segment // the log is added to the manifest when this segment has been created; may be nil
 }
 
@@ -78,7 +78,10 @@ func (c *creator) roll(out *env.Outbox) *segment.Segment {
 		c.createDir(s, out)
 	}
 	open := c.createFile(s, s.File, s.Path(segment.LogSuffix), out)
-	out.Disk(env.Disk{Kind: env.SyncDir, Path: c.opts.Dir, After: open, OnDone: c.creationStep(s)})
+	synced := out.Disk(env.Disk{Kind: env.SyncDir, Path: c.opts.Dir, After: open, OnDone: c.creationStep(s)})
+	if c.segments.Len() == 1 { // a power cut must not keep only the second file: the first would count as lost
+		c.dirCreated = synced
+	}
 	return s
 }
 

@@ -335,3 +335,26 @@ func TestAnEmptyDirectoryIsAnEmptyLogAndMakesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// Regression, seed 63000257: a power cut kept only the second file of a new log, and the start reported a loss.
+func TestANewLogCreatesItsSecondSegmentWhenTheFirstIsDurable(t *testing.T) {
+	d := newPlainDriver(t, 3)
+	d.config.SegmentBytes = 1
+	must(t, d.append())
+	must(t, d.append())
+	d.log.Drained(d.now, d.out)
+	late := d.withholdSyncDirs()
+	d.runUntilIdle()
+	if files := d.logFiles(); len(files) != 1 {
+		t.Errorf("before its directory is synced, the log has the files %v", files)
+	}
+
+	d.pending = append(d.pending, late...)
+	for range 3 {
+		d.log.Drained(d.now, d.out)
+		d.runUntilIdle()
+	}
+	if files := d.logFiles(); len(files) != 2 || d.log.Durable() != d.log.End() {
+		t.Errorf("the log has the files %v, and is durable up to %d of %d", files, d.log.Durable(), d.log.End())
+	}
+}
