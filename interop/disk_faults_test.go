@@ -202,12 +202,23 @@ func TestADiskFaultInAReadTakesItsDirectoryOffline(t *testing.T) {
 func TestADiskFaultOfNoSpaceEndsWithoutARestart(t *testing.T) {
 	withOneAndTwoDirs(t, func(n *faultyNode) {
 		n.awaitReserve()
-		n.disk.Inject(fusedisk.Fault{Kinds: fusedisk.Write | fusedisk.Create | fusedisk.Allocate, Err: syscall.ENOSPC})
+		n.disk.Inject(fusedisk.Fault{Kinds: fusedisk.Create | fusedisk.Allocate, Err: syscall.ENOSPC})
+		n.disk.Inject(fusedisk.Fault{Kinds: fusedisk.Write, Path: ".log", Err: syscall.ENOSPC})
 		n.awaitMessages(func() { _ = n.write(n.faulty[0], batchSizes[1]) },
 			"the disk of log directory "+n.dir+" is full", "free other space on the disk")
 		n.mustWrite(n.healthy...)
 		n.disk.Heal()
 		n.awaitMessages(func() {}, "has free space again")
+	})
+}
+
+// A file system with copy-on-write needs space even to overwrite a block.
+func TestADiskFaultOfNoSpaceForOverwritesLosesNoRecord(t *testing.T) {
+	withOneAndTwoDirs(t, func(n *faultyNode) {
+		n.awaitReserve()
+		n.disk.Inject(fusedisk.Fault{Kinds: fusedisk.Write | fusedisk.Create | fusedisk.Allocate, Err: syscall.ENOSPC})
+		n.expectOffline(func() { _ = n.write(n.faulty[0], batchSizes[1]) }, "no space left on device")
+		n.restart(n.disk.Heal)
 	})
 }
 
