@@ -31,21 +31,23 @@ type Cluster struct {
 }
 
 // New starts a cluster of one to three nodes. The caller must call Close.
-func New(seed uint64, nodes int) *Cluster { return start(seed, nodes, hostile.Settings(nodes)) }
+func New(seed uint64, nodes int) *Cluster {
+	return start(seed, cluster.Params{Brokers: nodes, Shards: []int{2, 1, 3}}, hostile.Settings(nodes))
+}
 
-// NewForTenant is New for hostile.RunTenant, with some more settings.
+// NewForTenant is New for hostile.RunTenant, with some more settings. Its nodes have the same number of shards, because
+// only then idle partitions add nothing to the fetches of followers (docs/operating.md).
 func NewForTenant(seed uint64, nodes int, more map[string]string) *Cluster {
 	properties := hostile.TenantSettings(nodes, "s3://simulated")
 	maps.Copy(properties, more)
-	return start(seed, nodes, properties)
+	return start(seed, cluster.Params{Brokers: nodes, Shards: []int{2, 2, 2}}, properties)
 }
 
-func start(seed uint64, nodes int, properties map[string]string) *Cluster {
+func start(seed uint64, params cluster.Params, properties map[string]string) *Cluster {
 	c := &Cluster{world: world.NewWorld(seed)}
-	params := cluster.Params{Brokers: nodes, Shards: []int{2, 1, 3}}
 	settings := config.SettingsFrom(properties)
 	boot := func(b world.Boot) []env.Machine { return production.With(params.IdentitySettings(b.Node), settings, b) }
-	for i := range nodes {
+	for i := range params.Brokers {
 		n := c.world.AddNode(boot, world.DataDir)
 		n.OnStopped = func(err error) { c.stopped = fmt.Errorf("node %d has stopped: %w", i, err) }
 	}
