@@ -139,7 +139,13 @@ func (u unsyncedFileSystem) Open(path string, flags int) (File, int64, error) {
 func TestTheSimulatedDiskHasTheResultsOfRealFiles(outer *testing.T) {
 	rapid.Check(outer, func(t *rapid.T) {
 		root := outer.TempDir()
-		real, simulated := newRealDisk(outer, unsyncedFileSystem{}), world.NewDisk(rand.New(rand.NewPCG(0, 0)), simulatedRoot)
+		real, simulated := newRealDisk(
+			outer,
+			unsyncedFileSystem{},
+		), world.NewDisk(
+			rand.New(rand.NewPCG(0, 0)),
+			simulatedRoot,
+		)
 		defer real.disk.stop(testTimeout)
 		for _, op := range randomOps(comparedKinds, 60).Draw(t, "ops") {
 			t.Log(describeOp(op))

@@ -58,8 +58,8 @@ type prefixUsage struct {
 
 func (u *prefixUsage) bytes() int64 { return u.own + u.others }
 
-// updateCeiling lets tombstones add as much as the limit: that is enough for one of each key. Each shard has to note the
-// size at which the limit was reached even if it gets no records. Otherwise each could add that much.
+// updateCeiling lets tombstones add as much as the limit: that is enough for one of each key. Each shard has to note
+// the size at which the limit was reached even if it gets no records. Otherwise each could add that much.
 func (u *prefixUsage) updateCeiling() {
 	switch size := u.bytes(); {
 	case size < u.StoredBytes:
