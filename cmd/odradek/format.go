@@ -10,6 +10,7 @@ import (
 	"odradek/node/config"
 	"odradek/node/controller"
 	"odradek/node/env"
+	"odradek/node/host/dirsync"
 	"odradek/node/host/sasl"
 	"odradek/node/logdir"
 )
@@ -132,7 +133,7 @@ func statMetaProperties(dir string) error {
 // writeFileAtomically writes a file durably: after a crash it is complete or missing.
 func writeFileAtomically(f controller.File) error {
 	dir := filepath.Dir(f.Path)
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	if err := dirsync.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
 	out, err := os.OpenFile(f.Path+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640) // it may have credentials

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"odradek/node/host/dirsync"
 )
 
 // DirLocks are the locks of log directories against other processes. They lock the file .lock in each directory, as
@@ -19,6 +21,7 @@ import (
 type DirLocks struct {
 	held         map[string]*os.File // by directory
 	unresponsive []string
+	syncErrors   error // of the directories above them
 }
 
 // keptLocks protects the files of locks that are never released from the garbage collector, which would close them.
@@ -27,20 +30,26 @@ var keptLocks sync.Map
 // LockDirs locks log directories until release is called. It waits for their disks without a limit.
 func LockDirs(dirs []string) (release func() error, err error) {
 	locks, err := LockDirsWithin(dirs, math.MaxInt64)
+	if err == nil && locks.syncErrors != nil {
+		err = errors.Join(locks.syncErrors, locks.Release())
+	}
 	return locks.Release, err
 }
 
-// LockDirsWithin locks log directories. It skips one in which the file cannot be created, or whose disk does not
-// respond in time: the node will find it unusable and take it offline.
+// LockDirsWithin creates and locks log directories, and makes their names durable. It skips one in which the file
+// cannot be created, or whose disk does not respond in time: the node will find it unusable and take it offline.
 func LockDirsWithin(dirs []string, timeout time.Duration) (*DirLocks, error) {
 	locks := &DirLocks{held: map[string]*os.File{}}
 	infos := make([]os.FileInfo, len(dirs))
 	for i, dir := range dirs {
 		var info os.FileInfo
 		var f *os.File
-		var err error
+		var err, syncErr error
 		hasReturned := returnsWithin(timeout, func() {
 			f, err = lockDir(dir)
+			if f != nil {
+				syncErr = dirsync.Ancestors(dir)
+			}
 			info, _ = os.Stat(dir)
 		})
 		if !hasReturned {
@@ -49,6 +58,10 @@ func LockDirsWithin(dirs []string, timeout time.Duration) (*DirLocks, error) {
 		}
 		if f != nil {
 			locks.held[dir] = f
+		}
+		if syncErr != nil {
+			locks.unresponsive = append(locks.unresponsive, dir)
+			locks.syncErrors = errors.Join(locks.syncErrors, fmt.Errorf("log directory %s: %w", dir, syncErr))
 		}
 		if at := slices.IndexFunc(infos, func(x os.FileInfo) bool { return os.SameFile(x, info) }); at >= 0 {
 			err = fmt.Errorf("log directories %s and %s are the same directory: remove one of them from log.dirs",
@@ -62,7 +75,8 @@ func LockDirsWithin(dirs []string, timeout time.Duration) (*DirLocks, error) {
 	return locks, nil
 }
 
-// IsUnresponsive reports whether a directory was not locked because its disk did not respond. It must not be used.
+// IsUnresponsive reports whether a directory must not be used, because its disk did not respond, or has failed to
+// make its name durable.
 func (l *DirLocks) IsUnresponsive(dir string) bool {
 	return l != nil && slices.Contains(l.unresponsive, dir)
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"odradek/node/env"
+	"odradek/node/host/dirsync"
 )
 
 const (
@@ -173,7 +174,7 @@ func (d directory) removeOldTemps() {
 	}
 }
 
-// syncParents syncs all directories from that of a key up to the root: another process may just have created them.
+// syncParents syncs all directories above a key, also those above the root: another process may just have created them.
 func (d directory) syncParents(key string) error {
 	for key != "." {
 		key = path.Dir(key)
@@ -185,7 +186,7 @@ func (d directory) syncParents(key string) error {
 			return err
 		}
 	}
-	return nil
+	return dirsync.Ancestors(d.root)
 }
 
 func syncAndClose(f *os.File) error {
