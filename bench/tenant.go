@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/interop/attack/processes"
+	"odradek/internal/attackcluster"
 	"odradek/node/record"
 	"odradek/node/wire"
 	"odradek/sim/hostile"
@@ -33,7 +33,7 @@ func (o *options) measureWorstTenant(dir string, add addFigure) error {
 	}
 	for range o.rounds {
 		o.logProgress("%s: odradek", worstTenantName)
-		cluster, err := processes.StartForTenant(o.odradek, dir, 1, o.properties)
+		cluster, err := attackcluster.StartForTenant(o.odradek, dir, 1, o.properties)
 		if err != nil {
 			return err
 		}
@@ -53,7 +53,7 @@ func (o *options) measureWorstTenant(dir string, add addFigure) error {
 
 // latencyProbe produces one record at a time as the well-behaved tenant.
 type latencyProbe struct {
-	cluster   *processes.Cluster
+	cluster   *attackcluster.Cluster
 	done      chan struct{} // nil: it does not run
 	running   sync.WaitGroup
 	latencies map[hostile.Phase][]time.Duration

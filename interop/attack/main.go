@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"odradek/interop/attack/processes"
+	"odradek/internal/attackcluster"
 	"odradek/sim/hostile"
 	"odradek/sim/hostile/simulated"
 )
@@ -96,7 +96,7 @@ func run(o hostile.Options, all *costs) error {
 	if *isSimulated {
 		return runSimulated(o, all)
 	}
-	cluster, err := processes.Start(*binary, nodes)
+	cluster, err := attackcluster.Start(*binary, nodes)
 	if err != nil {
 		return err
 	}

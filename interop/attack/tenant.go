@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"odradek/interop/attack/processes"
+	"odradek/internal/attackcluster"
 	"odradek/sim/hostile"
 	"odradek/sim/hostile/simulated"
 )
@@ -74,7 +74,7 @@ func playSimulated(size int, o hostile.TenantOptions) (hostile.TenantReport, err
 }
 
 func playWithProcesses(size int, o hostile.TenantOptions) (hostile.TenantReport, error) {
-	cluster, err := processes.StartForTenant(*binary, "", size, moreSettings())
+	cluster, err := attackcluster.StartForTenant(*binary, "", size, moreSettings())
 	if err != nil {
 		return hostile.TenantReport{}, err
 	}
@@ -87,7 +87,7 @@ func playWithProcesses(size int, o hostile.TenantOptions) (hostile.TenantReport,
 
 // profiledCluster saves heap profiles when the memory of the nodes is measured.
 type profiledCluster struct {
-	*processes.Cluster
+	*attackcluster.Cluster
 	peak int64 // at the last profile
 	err  error
 }
