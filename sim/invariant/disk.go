@@ -235,13 +235,16 @@ func (x *Checker) compareLog(n *world.Node, p *partitionState) error {
 		}
 		t.file = f
 		for b, bad := range record.Batches(f.Data[t.read:]) {
-			if bad != nil || err != nil || b.NextOffset() > p.highestWatermark {
+			// A torn write can lose only the base offset, which no checksum covers. If the node keeps such a batch,
+			// checkCommitted finds that its log ends there.
+			isTorn := bad != nil || b.BaseOffset() < t.end
+			if isTorn || err != nil || b.NextOffset() > p.highestWatermark {
 				break
 			}
 			if b.NextOffset() > p.start && !x.checkBatch(p, b, n, &err) {
 				break
 			}
-			t.read += len(b)
+			t.read, t.end = t.read+len(b), b.NextOffset()
 		}
 		p.comparedTo[at] = t
 	})
@@ -267,8 +270,8 @@ func (x *Checker) checkBatch(p *partitionState, b record.Batch, n *world.Node, e
 		p.wasCleaned = true
 		return false
 	case known:
-		*err = p.violation("logs-differ", "node %d has another batch at offset %d than other replicas",
-			id(n), b.BaseOffset())
+		*err = p.violation("logs-differ", "node %d has another batch at offset %d than other replicas: %+v, not %+v",
+			id(n), b.BaseOffset(), is, was)
 		return false
 	}
 	p.batches[b.BaseOffset()] = is

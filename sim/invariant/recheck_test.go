@@ -92,6 +92,12 @@ func TestLogsAreComparedAgainWhereTheyHaveChanged(t *testing.T) {
 			}
 		}
 	}
+	withoutOffset := batchOf(t, 0, "torn")
+	do(nodes[0], env.Disk{Kind: env.Write, Off: int64(2 * len(withoutOffset)), Data: withoutOffset})
+	do(nodes[0], env.Disk{Kind: env.Sync})
+	if err := x.compareLogs(); err != nil {
+		t.Errorf("a batch that has lost its base offset is compared with the first one: %v", err)
+	}
 	do(nodes[0], env.Disk{Kind: env.Write, Data: batchOf(t, 0, "else")})
 	if err := x.compareLogs(); err != nil {
 		t.Errorf("a power cut would leave them the same: %v", err)
