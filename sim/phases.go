@@ -174,6 +174,9 @@ func (r *run) waitStable() error {
 	if r.params.Small { // a small run has no quiet phase
 		return nil
 	}
+	if r.params.Losses.DamagedFiles { // a replica leaves its ISR when it gives up a repair
+		r.checkReplicas()
+	}
 	if r.w.Inspector == nil || r.w.Exempts(exemption.RenewedStorageMark, r.params.Losses.DamagedFiles) {
 		return r.clients.WaitStable(func() int64 { return 0 })
 	}

@@ -146,3 +146,30 @@ func onlyCorruptReads(r *checker.Result) bool {
 		return n.Name != "corrupt-read" && n.Name != "unseen"
 	})
 }
+
+// withFullDiskDuringRepair lets several faults meet on one node, in a third of the runs with three replicas. Its
+// segments are cut, and until they are repaired its disk is full again and again, so that it derives its state from
+// damaged records. Meanwhile one follower lags, and another one leaves and joins the ISR. That needs a process that has
+// run for a while, and so the faults of the plan are left out until then.
+func withFullDiskDuringRepair(rng *rand.Rand, k Params, plan faults.Plan) faults.Plan {
+	if k.Cluster.Replicas < 3 || rng.IntN(3) > 0 {
+		return plan
+	}
+	const segments, rounds, interval = 6, 10, 150 * time.Millisecond
+	nodes, at := rng.Perm(k.Cluster.Brokers), cluster.ManifestDelay+world.RandomBelow(rng, 500*time.Millisecond)
+	plan = withoutFaultsBefore(plan, at+rounds*interval)
+	for range segments {
+		cut := faults.Damage{Action: faults.Truncate, Target: faults.Segment}
+		plan = append(plan, faults.Fault{Kind: faults.FileDamage, On: nodes[0], At: at, File: cut, Bit: rng.Uint64()})
+	}
+	lag := faults.Fault{Kind: faults.Lag, On: nodes[1], Until: rounds * interval, Delay: interval}
+	plan = append(plan, lag.Later(at))
+	for i := range rounds {
+		at += interval
+		plan = append(plan, faults.Fault{Kind: faults.DiskFull, On: nodes[0], Until: interval / 3}.Later(at))
+		if i > 0 && i%3 == 0 {
+			plan = append(plan, faults.Fault{Kind: faults.Fence, On: nodes[2], At: at, Delay: interval / 10})
+		}
+	}
+	return plan
+}

@@ -168,6 +168,7 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	}
 	if k.Campaign == DamageFiles && k.Losses.HealthyNode == 0 {
 		plan = withRestoredSegments(env.RandStream(seed, 0, "restored segments"), k, plan)
+		plan = withFullDiskDuringRepair(env.RandStream(seed, 0, "a full disk during a repair"), k, plan)
 	}
 	return plan
 }
