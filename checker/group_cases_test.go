@@ -340,6 +340,20 @@ func memberCases() []anomalyCase {
 			t.commit(6, 7, classicMember("m1", 1), 0, "a")
 		},
 	}, {
+		name: "two-owners", // both joined at once; valid if the first may have left before the second was a member
+		invalid: func(t testHistory) {
+			t.assign(0, 3, classicMember("m1", 1), tp)
+			t.assign(1, 6, classicMember("m2", 1), tp)
+			t.commit(7, 8, classicMember("m1", 1), 0, "a")
+			t.commit(9, 10, classicMember("m2", 1), 0, "b")
+		},
+		valid: func(t testHistory) {
+			t.assign(0, 3, classicMember("m1", 1), tp)
+			t.assign(1, 6, classicMember("m2", 1), tp)
+			t.commit(4, 5, classicMember("m1", 1), 0, "a")
+			t.commit(9, 10, classicMember("m2", 1), 0, "b")
+		},
+	}, {
 		name: "two-owners", // valid if the first member left, and is in a new life of the group
 		invalid: func(t testHistory) {
 			t.assign(0, 1, consumerMember("m1", 1), tp)

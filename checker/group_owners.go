@@ -1,5 +1,7 @@
 package checker
 
+import "slices"
+
 // checkOwners checks assignments: a partition has one owner in each generation, and gets a new
 // one only after the old one has given it up. Generations can be compared only within one life
 // of the group: while it must be remembered (see persistentSince), or while one of the two
@@ -33,7 +35,10 @@ func (g *group) checkOneOwner(persistentSince int64) {
 				continue
 			}
 			bothPersist := g.row(other).isAfter(persistentSince) && g.row(id).isAfter(persistentSince)
-			if (by.hasGroupGeneration() && bothPersist) || g.remainsMember(other, id) || g.remainsMember(id, other) {
+			isSameIncarnation := (by.hasGroupGeneration() && bothPersist) ||
+				g.remainsMember(other, id) || g.remainsMember(id, other) ||
+				(g.commitsAfter(other, id) && g.commitsAfter(id, other))
+			if isSameIncarnation {
 				g.report("two-owners", tp, []ID{other, id}, "%s and %s both own it in generation %d",
 					g.membership(other).MemberID, by.MemberID, by.Generation)
 				last[key] = other
@@ -47,6 +52,18 @@ func (g *group) checkOneOwner(persistentSince int64) {
 // the same life of the group.
 func (g *group) remainsMember(assigned, other ID) bool {
 	return g.row(assigned).ret <= g.row(other).invoke && g.lastAcceptedAt(assigned) > g.row(other).ret
+}
+
+// commitsAfter reports whether the member with the assignment assigned was still in the group when the assignment
+// other had returned, as a commit shows. If that holds in both directions, both were members at the same time. A
+// heartbeat would not suffice, because a deposed coordinator may accept it.
+func (g *group) commitsAfter(assigned, other ID) bool {
+	from, to := max(g.row(assigned).ret, g.row(other).ret), g.lastAcceptedAt(assigned)
+	return slices.ContainsFunc(g.accepted, func(id ID) bool {
+		r := g.row(id)
+		return r.kind == OffsetCommitOp && r.membership == g.row(assigned).membership && from < r.invoke &&
+			r.invoke <= to
+	})
 }
 
 // lastAcceptedAt returns when a member, after an assignment, last sent a request that was

@@ -87,6 +87,10 @@ var shareTable = []shareCase{
 		a.add(AcknowledgeOp, either(isWrong, OK, Indeterminate), 20, ShareRecord{Type: models.Reject})
 		b.acquire(30, 0, 2)
 	}},
+	{name: "finished-record-delivered", play: func(a, b shareMember, isWrong bool) { // to a fetch that was waiting
+		a.ack(20, either(isWrong, models.Accept, models.Release))
+		b.acquire(20, 0, 2)
+	}},
 	{name: "fenced-acknowledgement", play: func(a, b shareMember, isWrong bool) {
 		b.in(0).acquire(12, 0, 1)
 		a.ack(20, models.Accept)

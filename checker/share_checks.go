@@ -73,15 +73,27 @@ func (p *sharePartition) checkRedelivery(q *queuedRecord, first, second *deliver
 	if first.ret >= second.invoke && first.record.Count > second.record.Count {
 		first, second = second, first
 	}
+	isConcurrentFinish := func(a acknowledgement) bool { // checkAgainstAcknowledgements has the earlier ones
+		return p.finishesInTime(a, first) && hasSameLeader(first.row, second.row) && !mustKnow(second.row, a.row)
+	}
 	ops, count := []ID{first.id, second.id}, first.record.Count
 	switch waited := time.Duration(second.ret - p.lockedUntil(first)); {
 	case waited < 0:
 		p.report("two-holders", q, ops, "is delivered again %v before its lock can have ended", -waited)
 	case second.record.Count <= count:
 		p.report("wrong-delivery-count", q, ops, "has the count %d after %d", second.record.Count, count)
+	case slices.ContainsFunc(first.acks, isConcurrentFinish):
+		p.report("finished-record-delivered", q, ops, "has the count %d, but was finished at %d",
+			second.record.Count, count)
 	case waited < p.backoffAfter(count):
 		p.report("early-retry", q, ops, "has waited for at most %v instead of %v", waited, p.backoffAfter(count))
 	}
+}
+
+// finishesInTime reports whether an acknowledgement has finished a record while it certainly had the lock of d.
+func (p *sharePartition) finishesInTime(a acknowledgement, d *delivery) bool {
+	isLocked := a.invoke == p.lockedUntil(d) && a.ret < d.invoke+int64(p.Lock) && p.sessions[d.process].isFirst
+	return a.outcome == OK && a.finishes() && isLocked && hasSameLeader(a.row, d.row)
 }
 
 func (p *sharePartition) backoffAfter(count int16) time.Duration {
