@@ -150,7 +150,7 @@ mutants:
 # Tests the real binary with unmodified Kafka clients and tools, kill -9 and strace. Tests are
 # skipped if a program is missing. CHAOS is the duration of the tests with random faults.
 interop:
-	ODRADEK_CHAOS=$(or $(CHAOS),60s) $(GO) test -tags interop -timeout 90m -v ./interop ./interop/browser ./cmd/odradek
+	ODRADEK_CHAOS=$(or $(CHAOS),60s) $(GO) test -tags interop -timeout 90m -v ./interop ./interop/browser ./cmd/odradek ./torture/...
 
 # Attacks clusters with generated requests for ATTACK: simulated ones, then real processes, of which it
 # prints the most expensive requests. Then the same for the second act: a tenant that stores its worst

@@ -96,12 +96,15 @@ func (t *table) check(topic string) (all []checker.Anomaly) {
 		case !exists && (want.isTombstone || t.unknown[key]):
 			continue
 		}
-		found := "no record"
+		name, found := "lost-write", "no record"
+		if want.isTombstone {
+			name = deletedKeyReturned
+		}
 		if exists {
 			found = fmt.Sprintf("value %d at offset %d as the last record", got.number, got.offset)
 		}
 		all = append(all, checker.Anomaly{
-			Name: "lost-write", TP: checker.TP{Topic: topic, Partition: key.partition},
+			Name: name, TP: checker.TP{Topic: topic, Partition: key.partition},
 			Detail: fmt.Sprintf("value %d was acknowledged at offset %d, but the final read has %s of its key %s",
 				want.number, want.offset, found, key.key),
 		})

@@ -17,6 +17,9 @@
 //	share         producers that commit and abort, and members of a share group (share.go, share_member.go)
 //	key-order     the same members, with key order, backoff and dead letters; only Odradek has these
 //
+// The checker knows a record by its value. Its other fields are compared in record.go. A proxy that breaks each
+// promise of the guide tests all these checks (proxy_test.go).
+//
 // Producers are franz-go's own. Readers and members send single requests through franz-go, without retries: the
 // checker needs the outcome of each request, and a consumer would hide a loss by resetting its position.
 package torture

@@ -40,6 +40,7 @@ type member struct {
 	coordinator int32 // noNode if it must be looked up
 	as          checker.Membership
 	owned       map[int32]*reader // nil for a partition whose committed offset is not known yet
+	lastCommit  checker.Op        // the last one that was acknowledged; zero if there is none
 }
 
 func (w *workload) newMember(cl *kgo.Client) *member {
@@ -101,6 +102,21 @@ func (m *member) leaveGroup(protocol groupProtocol) {
 		}
 	}
 	m.history.complete(op, err, checker.Indeterminate)
+	if err == nil && m.repeatLastCommit() { // the checker cannot judge it: a member may join again with its id
+		m.history.report("fenced-commit", m.lastCommit.TP, "group %s: accepted from %s after it had left",
+			m.as.Group, m.as.MemberID)
+	}
+}
+
+// repeatLastCommit commits again with the member id and generation of the last commit, as a client that has missed a
+// rebalance does. It reports whether the group has accepted that.
+func (m *member) repeatLastCommit() bool {
+	last := m.lastCommit
+	if last.Kind != checker.OffsetCommitOp {
+		return false
+	}
+	_, err := m.commit(last.Membership, last.TP.Partition, last.Offset)
+	return err == nil
 }
 
 func (m *member) ownedPartitions() []int32 { return slices.Sorted(maps.Keys(m.owned)) }
@@ -211,22 +227,25 @@ func (m *member) consume(partition int32) error {
 	if len(records) == 0 {
 		return err
 	}
-	if err := m.commit(partition, records[len(records)-1].Offset+1); err != nil {
+	op, err := m.commit(m.as, partition, records[len(records)-1].Offset+1)
+	if err != nil {
 		return err
 	}
+	m.lastCommit = op
+	m.progress.succeed(partition, op.Invoke, m.history)
 	_, err = m.fetchOffset(m.connected, partition) // the next commit would hide the loss of this one
 	return err
 }
 
 // commit commits an offset, with metadata that identifies the commit.
-func (m *member) commit(partition int32, offset int64) error {
+func (m *member) commit(as checker.Membership, partition int32, offset int64) (checker.Op, error) {
 	if err := m.findCoordinator(m.running); err != nil {
-		return err
+		return checker.Op{}, err
 	}
 	op := m.newOp(checker.OffsetCommitOp, m.partition(partition))
-	op.Offset, op.Metadata = offset, fmt.Sprint(m.history.next())
+	op.Membership, op.Offset, op.Metadata = as, offset, fmt.Sprint(m.history.next())
 	req := kmsg.NewPtrOffsetCommitRequest()
-	req.Group, req.MemberID, req.Generation = m.as.Group, m.as.MemberID, m.as.Generation
+	req.Group, req.MemberID, req.Generation = as.Group, as.MemberID, as.Generation
 	p := kmsg.NewOffsetCommitRequestTopicPartition()
 	p.Partition, p.Offset, p.Metadata = partition, offset, &op.Metadata
 	req.Topics = []kmsg.OffsetCommitRequestTopic{
@@ -240,13 +259,10 @@ func (m *member) commit(partition int32, offset int64) error {
 	})
 	if isRefusal(err) {
 		m.history.complete(op, err, checker.Fail)
-		return err
+	} else {
+		m.history.complete(op, err, checker.Indeterminate)
 	}
-	m.history.complete(op, err, checker.Indeterminate)
-	if err == nil {
-		m.progress.succeed(partition, op.Invoke, m.history)
-	}
-	return err
+	return op, err
 }
 
 // fetchOffset returns the committed offset of a partition, or -1.

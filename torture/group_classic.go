@@ -84,6 +84,9 @@ func (m *classicMember) sync(ctx context.Context, joined *kmsg.JoinGroupResponse
 	m.as.Generation = joined.Generation
 	err = m.assign(m.joiningSince, partitions)
 	m.joiningSince = 0
+	if err == nil && m.lastCommit.Membership.Generation < m.as.Generation {
+		m.repeatLastCommit() // the checker judges it
+	}
 	return err
 }
 

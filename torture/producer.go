@@ -1,10 +1,6 @@
 package torture
 
 import (
-	"bytes"
-	"fmt"
-	"math"
-	"strconv"
 	"sync"
 	"time"
 
@@ -15,29 +11,6 @@ import (
 
 // maxBufferedRecords limits the records that a producer sends at once after an outage.
 const maxBufferedRecords = 200
-
-var padding = bytes.Repeat([]byte("x"), 100)
-
-// newRecord returns a record for a partition, whose value begins with a number that no other record has.
-func (w *workload) newRecord(partition int32) *kgo.Record {
-	value := fmt.Appendf(nil, "%d %s", w.history.next(), padding)
-	return &kgo.Record{Topic: w.topic, Partition: partition, Value: value}
-}
-
-// numberOf returns the number of a record. A tombstone has it in a header. For a record that no client can have
-// sent it returns a number that none has used, so that the checker reports a phantom.
-func numberOf(r *kgo.Record) checker.Value {
-	text := r.Value
-	if text == nil && len(r.Headers) == 1 {
-		text = r.Headers[0].Value
-	}
-	digits, rest, _ := bytes.Cut(text, []byte(" "))
-	n, err := strconv.ParseUint(string(digits), 10, 63)
-	if err != nil || !bytes.Equal(rest, padding) {
-		return math.MaxInt64
-	}
-	return checker.Value(n)
-}
 
 func (w *workload) producerOptions() []kgo.Opt {
 	opts := []kgo.Opt{
@@ -63,7 +36,7 @@ func (w *workload) startProducers(n int, next func(int32) *kgo.Record, done func
 			for partition := int32(0); w.running.Err() == nil; partition = (partition + 1) % w.partitions {
 				invoked := w.history.now()
 				pending.Add(1)
-				cl.Produce(w.connected, next(partition), func(r *kgo.Record, err error) {
+				cl.Produce(w.connected, w.rememberFields(next(partition)), func(r *kgo.Record, err error) {
 					defer pending.Done()
 					w.recordProduce(checker.Op{Process: process, Invoke: invoked}, r, err)
 					done(r, invoked, err)

@@ -160,6 +160,7 @@ func (r *reader) decode(response *kmsg.FetchResponseTopicPartition, op *checker.
 		return nil, fetched.Err
 	}
 	for _, x := range fetched.Records {
+		r.checkFields(r.tp.Partition, x)
 		record := checker.Record{Offset: x.Offset, Timestamp: checker.Unknown, Value: numberOf(x)}
 		op.Records = append(op.Records, record)
 	}

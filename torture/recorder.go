@@ -2,6 +2,8 @@ package torture
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,9 +17,10 @@ type Recorder struct {
 
 	numbers atomic.Int64
 
-	mu      sync.Mutex
-	history *checker.History
-	ends    map[checker.TP]int64 // above all offsets that a response has shown
+	mu        sync.Mutex
+	history   *checker.History
+	ends      map[checker.TP]int64 // above all offsets that a response has shown
+	anomalies []checker.Anomaly    // that clients have found, and the history does not show
 }
 
 func newRecorder() *Recorder {
@@ -56,6 +59,19 @@ func (r *Recorder) annotate(at int64, kind checker.AnnotationKind, text string) 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.history.Annotate(at, kind, text)
+}
+
+// report adds an anomaly that the history does not show.
+func (r *Recorder) report(name string, tp checker.TP, format string, args ...any) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.anomalies = append(r.anomalies, checker.Anomaly{Name: name, TP: tp, Detail: fmt.Sprintf(format, args...)})
+}
+
+func (r *Recorder) reported() []checker.Anomaly {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.anomalies)
 }
 
 func (r *Recorder) knownEnd(tp checker.TP) int64 {

@@ -13,8 +13,12 @@ import (
 
 // Anomalies besides those of package checker.
 const (
-	notRecovered      = "not-recovered"
-	tooLittleProgress = "too-little-progress"
+	notRecovered       = "not-recovered"
+	tooLittleProgress  = "too-little-progress"
+	changedKey         = "changed-key"
+	changedHeaders     = "changed-headers"
+	changedTimestamp   = "changed-timestamp"
+	deletedKeyReturned = "deleted-key-returned"
 )
 
 // A run proves too little if a workload succeeds in a smaller share of its seconds, or if a larger share of its
@@ -153,7 +157,7 @@ func (s *Session) check() *Result {
 	r := &Result{Brokers: s.brokers, Faults: s.faults, Notes: s.notes}
 	r.Started, r.End, r.Partitions = s.history.Started, time.Duration(s.history.now()), s.leaders.changes
 	r.Result = checker.CheckWithPorcupine(s.history.sorted(), options)
-	for _, a := range s.anomalies {
+	for _, a := range append(s.history.reported(), s.anomalies...) {
 		r.Add(a)
 	}
 	for _, w := range s.workloads {

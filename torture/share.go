@@ -109,6 +109,7 @@ func startKeyOrder(w *workload) {
 	w.startShareMembers()
 	next := func(partition int32) *kgo.Record {
 		r := w.newRecord(partition)
+		r.Key = nil
 		if key := rand.IntN(shareKeys); key > 0 {
 			r.Key = []byte{byte('a' + key)}
 		}

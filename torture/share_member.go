@@ -215,6 +215,7 @@ func (l *shareLeader) Decode(x *shareclient.Result) (map[int64]checker.ShareReco
 	fetched, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{}, batches, kgo.DefaultDecompressor(), nil)
 	all := map[int64]checker.ShareRecord{}
 	for _, r := range fetched.Records {
+		l.checkFields(x.Partition, r)
 		all[r.Offset] = shareRecord(r)
 	}
 	return all, fetched.Err

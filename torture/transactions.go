@@ -60,7 +60,7 @@ func (w *workload) transact(cl *kgo.Client, txn checker.Op) (failure checker.Out
 		return checker.Fail, err
 	}
 	for range 1 + rand.IntN(maxTransactionRecords) {
-		r := w.newRecord(rand.Int32N(w.partitions))
+		r := w.rememberFields(w.newRecord(rand.Int32N(w.partitions)))
 		op := checker.Op{Process: txn.Process, Invoke: w.history.now(), Txn: txn.Txn}
 		err := cl.ProduceSync(w.connected, r).FirstErr()
 		w.recordProduce(op, r, err)

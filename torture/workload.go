@@ -130,7 +130,8 @@ type workload struct {
 	partitions int32
 	interval   time.Duration // between two of its records
 	progress   *progress
-	table      *table // only in the workload compaction
+	sent       sync.Map // the recordFields of each record, by its number
+	table      *table   // only in the workload compaction
 }
 
 func (w *workload) hasGroup() bool {

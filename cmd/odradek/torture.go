@@ -31,7 +31,7 @@ type tortureCmd struct {
 
 	For               time.Duration `group:"load" help:"Length of the run." default:"1m" placeholder:"TIME"`
 	Workloads         []string      `group:"load" help:"Any of log, classic, consumer, transactions, compaction, share, key-order. Default: all." placeholder:"NAME"`
-	Rate              int           `group:"load" help:"Most records per second, of all workloads together. A record has about 110 bytes." default:"200"`
+	Rate              int           `group:"load" help:"Most records per second, of all workloads together. A record has about 120 bytes." default:"200"`
 	Acks              string        `group:"load" help:"Acks of the workload log: all or 1. A lost record is an anomaly with both." enum:"all,1" default:"all"`
 	Prefix            string        `group:"load" help:"Start of the names of all topics, groups and transactional ids." default:"odradek-torture"`
 	Partitions        int32         `group:"load" help:"Partitions of each topic." default:"3"`
