@@ -12,7 +12,7 @@
 //	log           idempotent producers (producer.go), and a reader of each partition (reader.go)
 //	classic       a producer, and members of a group (group.go) that use JoinGroup (group_classic.go)
 //	consumer      the same with ConsumerGroupHeartbeat of KIP-848 (group_consumer.go)
-//	transactions  producers that commit and abort (transactions.go), and readers of committed records
+//	transactions  producers that commit and abort records and offsets (transactions.go), and readers
 //	compaction    producers that overwrite and delete keys (compaction.go), and readers
 //	share         producers that commit and abort, and members of a share group (share.go, share_member.go)
 //	key-order     the same members, with key order, backoff and dead letters; only Odradek has these

@@ -199,7 +199,7 @@ func call[R kmsg.Response](
 		r = resp.(R)
 		err = kerr.ErrorForCode(code(r))
 	}
-	if err != nil && err != kerr.MemberIDRequired && !isRefusal(err) {
+	if err != nil && err != kerr.MemberIDRequired && err != kerr.UnstableOffsetCommit && !isRefusal(err) {
 		m.coordinator = noNode
 	}
 	return r, err
@@ -278,6 +278,7 @@ func (m *member) fetchOffset(ctx context.Context, partition int32) (int64, error
 		{Topic: m.topic, TopicID: m.topicID, Partitions: []int32{partition}},
 	}
 	req := kmsg.NewPtrOffsetFetchRequest()
+	req.RequireStable = m.commitsOffsets
 	req.Groups = []kmsg.OffsetFetchRequestGroup{group} // from version 8
 	req.Group, req.Topics = m.as.Group, []kmsg.OffsetFetchRequestTopic{{Topic: m.topic, Partitions: []int32{partition}}}
 	_, err := call(ctx, m, req, 0, func(r *kmsg.OffsetFetchResponse) int16 {

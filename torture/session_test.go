@@ -122,10 +122,13 @@ func TestKfakeIsValid(t *testing.T) {
 }
 
 func TestWorkloadsThatTheBrokerDoesNotOfferAreSkipped(t *testing.T) {
-	f := startFake(t, "classic consumer", kfake.MaxVersions(kversion.V2_1_0()))
+	f := startFake(t, "classic consumer transactions", kfake.MaxVersions(kversion.V2_1_0()))
 	r, err := f.follow(t.Context(), "recover")
 	must(t, err)
 	if !r.Valid() || !strings.Contains(r.String(), "skipped the workload consumer: not every broker offers") {
+		t.Error(r)
+	}
+	if !strings.Contains(r.String(), "note: transactions have no offsets") {
 		t.Error(r)
 	}
 }

@@ -50,6 +50,9 @@ func (s *Session) prepare(ctx context.Context) error {
 			s.note("skipped the workload %s: %s", kind.name, obstacle)
 			continue
 		}
+		if kind.name == transactionWorkload {
+			w.commitsOffsets = s.canCommitInTransactions(offered)
+		}
 		s.workloads = append(s.workloads, w)
 	}
 	if len(s.workloads) == 0 {
@@ -63,8 +66,26 @@ func (s *Session) note(format string, args ...any) {
 	s.notes = append(s.notes, fmt.Sprintf(format, args...))
 }
 
-// survey finds the brokers, and returns the APIs that all of them offer.
-func (s *Session) survey(ctx context.Context) (offered map[kmsg.Key]bool, _ error) {
+// apiVersions has the APIs that all brokers offer, each with the highest version that all of them have.
+type apiVersions map[kmsg.Key]int16
+
+func (v apiVersions) has(key kmsg.Key) bool {
+	_, exists := v[key]
+	return exists
+}
+
+// canCommitInTransactions reports whether offsets in transactions can be tested, and adds a note if not.
+func (s *Session) canCommitInTransactions(offered apiVersions) bool {
+	can := offered.has(kmsg.AddOffsetsToTxn) && offered.has(kmsg.TxnOffsetCommit) &&
+		offered[kmsg.OffsetFetch] >= stableOffsetsVersion
+	if !can {
+		s.note("transactions have no offsets: not every broker offers them, with stable reads as of Kafka 2.5")
+	}
+	return can
+}
+
+// survey finds the brokers, and returns their APIs.
+func (s *Session) survey(ctx context.Context) (offered apiVersions, _ error) {
 	metadata, err := s.describe(ctx, s.admin)
 	if err != nil {
 		return nil, err
@@ -73,7 +94,6 @@ func (s *Session) survey(ctx context.Context) (offered map[kmsg.Key]bool, _ erro
 		return nil, fmt.Errorf("it has only %d brokers", len(metadata.Brokers))
 	}
 	s.brokers = nil
-	counts := map[kmsg.Key]int{}
 	for _, b := range metadata.Brokers {
 		req := kmsg.NewPtrApiVersionsRequest()
 		req.ClientSoftwareName, req.ClientSoftwareVersion = "odradek-torture", "1"
@@ -81,23 +101,26 @@ func (s *Session) survey(ctx context.Context) (offered map[kmsg.Key]bool, _ erro
 		if err != nil {
 			return nil, fmt.Errorf("broker %d at %s:%d: %w", b.NodeID, b.Host, b.Port, err)
 		}
+		common := apiVersions{}
 		for _, api := range resp.(*kmsg.ApiVersionsResponse).ApiKeys {
-			counts[kmsg.Key(api.ApiKey)]++
+			switch key := kmsg.Key(api.ApiKey); {
+			case offered == nil:
+				common[key] = api.MaxVersion
+			case offered.has(key):
+				common[key] = min(offered[key], api.MaxVersion)
+			}
 		}
+		offered = common
 		s.brokers = append(s.brokers, b.NodeID)
 	}
 	slices.Sort(s.brokers)
-	offered = map[kmsg.Key]bool{}
-	for key, count := range counts {
-		offered[key] = count >= len(s.brokers)
-	}
 	return offered, nil
 }
 
 // findObstacle returns the reason why the brokers cannot run a workload, or "".
-func (s *Session) findObstacle(ctx context.Context, w *workload, offered map[kmsg.Key]bool) string {
+func (s *Session) findObstacle(ctx context.Context, w *workload, offered apiVersions) string {
 	for _, key := range append([]kmsg.Key{kmsg.Produce, kmsg.Fetch, kmsg.CreateTopics}, w.kind.needs...) {
-		if !offered[key] {
+		if !offered.has(key) {
 			return "not every broker offers " + key.Name()
 		}
 	}

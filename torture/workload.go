@@ -132,10 +132,12 @@ type workload struct {
 	progress   *progress
 	sent       sync.Map // the recordFields of each record, by its number
 	table      *table   // only in the workload compaction
+
+	commitsOffsets bool // its transactions have offsets of its group
 }
 
 func (w *workload) hasGroup() bool {
-	return w.kind.name == classicWorkload || w.kind.name == consumerWorkload || w.hasShareGroup()
+	return w.kind.name == classicWorkload || w.kind.name == consumerWorkload || w.hasShareGroup() || w.commitsOffsets
 }
 
 func (w *workload) hasTransactions() bool {
