@@ -76,12 +76,19 @@ Examples:
 
 Faults of a local cluster:
 
-  kill, pause  SIGKILL, SIGSTOP
-  partition    cut the node off from the other nodes
-  isolate      cut it off from clients as well
-  delay        add 300 ms to all its traffic, in each direction
-  stall        hold back the open connections of its clients; new ones work
-  power-cut    kill it, and lose what it has not synced (needs root)
+  kill, pause    SIGKILL, SIGSTOP
+  partition      cut the node off from the other nodes
+  isolate        cut it off from clients as well
+  delay          add 300 ms to all its traffic, in each direction
+  stall          hold back the open connections of its clients; new ones work
+  power-cut      kill it, and lose what it has not synced, on ext4 (needs root)
+
+These need root and FUSE:
+
+  lose-unsynced  kill it, and lose all data and names that it has not synced
+  tear-writes    the same, but keep a random part of them
+  fail-sync      fail its syncs for a moment; restart it when the fault is healed
+  flip-bit       flip one bit in one of its segments
 
 Exit codes:
 

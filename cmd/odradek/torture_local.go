@@ -51,6 +51,7 @@ func (c *tortureCmd) runLocal(ctx context.Context, config torture.Config, f tort
 
 func (c *tortureCmd) localSetup(ctx context.Context, f torture.Faults) (s local.Setup, err error) {
 	s = local.Setup{Nodes: c.Nodes, Properties: c.localProperties(), Faults: f.Kinds, StartTimeout: c.RecoveryTimeout}
+	s.OnFault = func(text string) { logTorture("         " + text) } // below the text of the step
 	for _, step := range f.Plan {
 		if torture.IsFault(step.Verb) && !slices.Contains(s.Faults, step.Verb) {
 			s.Faults = append(s.Faults, step.Verb)

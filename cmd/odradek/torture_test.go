@@ -86,14 +86,15 @@ func TestTortureGivesTheReasonIfItCannotRun(t *testing.T) {
 		"-b x --nemesis ./missing":       "path of a program",
 		"-b " + freeAddr(t):              "no bootstrap server is reachable",
 		"--local odradek --faults flood": `unknown fault "flood"`,
-		"--local odradek --workloads x":  `unknown workload "x"`,
-		"--local odradek --for soon":     "expected duration",
-		"--local odradek --nodes 101":    "100 or less",
-		"--local odradek --plan=":        "must not be empty",
-		"--local odradek --faults=":      "must not be empty",
-		"-b x --nemesis=":                "must not be empty",
-		"--bootstrap-server=":            "--bootstrap-server is empty",
-		"--local odradek --json /no/x":   "cannot write a file",
+		"--local odradek --faults flip-bit,power-cut": "need different file systems",
+		"--local odradek --workloads x":               `unknown workload "x"`,
+		"--local odradek --for soon":                  "expected duration",
+		"--local odradek --nodes 101":                 "100 or less",
+		"--local odradek --plan=":                     "must not be empty",
+		"--local odradek --faults=":                   "must not be empty",
+		"-b x --nemesis=":                             "must not be empty",
+		"--bootstrap-server=":                         "--bootstrap-server is empty",
+		"--local odradek --json /no/x":                "cannot write a file",
 	} {
 		run := command(append([]string{"torture"}, strings.Fields(args)...)...)
 		out, _ := run.CombinedOutput() // the exit code is checked

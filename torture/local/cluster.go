@@ -30,9 +30,10 @@ type Setup struct {
 	Wrapper func(id int) []string // returns a command that runs a node's binary; may be nil
 
 	Kafka        *Kafka                    // not nil: run Apache Kafka instead of Binary
-	Faults       []string                  // the kinds that Cluster.Inject will get; some need proxies or disk images
+	Faults       []string                  // the kinds that Cluster.Inject will get; some need proxies or mounts
 	StartTimeout time.Duration             // 0: a minute
 	OnLog        func(id int, line string) // see Node.OnLog
+	OnFault      func(text string)         // gets details of a fault, such as the place of a flipped bit; may be nil
 }
 
 // Cluster is a set of running nodes with ids from 1.
@@ -40,6 +41,7 @@ type Cluster struct {
 	Nodes []*Node
 
 	network *network // nil if no fault needs it
+	onFault func(text string)
 }
 
 // Start starts the nodes and waits until they accept clients. If it fails, it stops those that it
@@ -47,7 +49,7 @@ type Cluster struct {
 func Start(ctx context.Context, s Setup) (*Cluster, error) {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(s.StartTimeout, startTimeout))
 	defer cancel()
-	c := &Cluster{}
+	c := &Cluster{onFault: s.OnFault}
 	err := c.prepare(ctx, s)
 	for _, n := range c.Nodes {
 		if err == nil {
@@ -91,14 +93,11 @@ func (c *Cluster) prepare(ctx context.Context, s Setup) (err error) {
 			return err
 		}
 		c.Nodes = append(c.Nodes, n)
-		if slices.Contains(s.Faults, PowerCut) {
-			n.disk = &disk{image: n.Data + ".ext4", dir: n.Data}
-		}
 	}
 	failures := make([]error, s.Nodes)
 	var all sync.WaitGroup
 	for i, n := range c.Nodes {
-		all.Go(func() { failures[i] = n.prepareStorage(ctx) })
+		all.Go(func() { failures[i] = n.prepareStorage(ctx, s.Faults) })
 	}
 	all.Wait()
 	return cmp.Or(failures...)
@@ -163,10 +162,10 @@ func (c *Cluster) Stop() (err error) {
 	return err
 }
 
-// Close kills all nodes, closes the proxies and unmounts the disk images. It removes no file.
+// Close kills all nodes, closes the proxies and unmounts the file systems. The data of the nodes stays.
 func (c *Cluster) Close() (err error) {
 	for _, n := range c.Nodes {
-		err = errors.Join(err, n.Kill())
+		err = errors.Join(err, n.Kill(), n.unmountFUSE())
 		if n.disk != nil {
 			err = errors.Join(err, n.disk.unmount())
 		}

@@ -4,9 +4,9 @@
 //	NewNode -> Start -> AwaitReady -> Signal, Wait, Start again -> Stop
 //	Start: the same for a Cluster of n nodes, each broker and controller -> Inject, Heal -> Close
 //
-//	client or node --> proxy (network.go) --> node --> ext4 image (disk.go)      only if a fault needs them
+//	client or node --> proxy (network.go) --> node --> ext4 image (disk.go), or FUSE (disk_faults.go)
 //
-// StartSeaweedFS runs an S3 server for tiered storage.
+// Proxies and file systems exist only if a fault needs them. StartSeaweedFS runs an S3 server for tiered storage.
 //
 // Applications that need only a broker in their own process use package kafkatest.
 package local

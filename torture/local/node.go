@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"time"
 
+	"odradek/internal/fusedisk"
 	"odradek/internal/ports"
 )
 
@@ -61,9 +62,10 @@ type Node struct {
 	// instead of SIGKILL.
 	IsForeground bool
 
-	disk          *disk     // mounted at Data; nil if no fault needs it
-	isKilled      bool      // a fault has ended the last process
-	cmd           *exec.Cmd // nil: it was never started
+	disk          *disk          // mounted at Data; nil if no fault needs it
+	fuse          *fusedisk.Disk // the same, for other faults
+	needsRestart  bool           // a fault has ended the last process, or may end it
+	cmd           *exec.Cmd      // nil: it was never started
 	ready, exited chan struct{}
 }
 
@@ -92,9 +94,11 @@ func NewNode(binary, dir string, id Identity, properties ...string) (*Node, erro
 	return n, os.WriteFile(n.Config, []byte(strings.Join(lines, "\n")+"\n"), 0o644)
 }
 
-// prepareStorage creates the disk image, and formats the directory of Kafka. Odradek formats its own.
-func (n *Node) prepareStorage(ctx context.Context) (err error) {
-	if n.disk != nil {
+// prepareStorage mounts the file system that the faults need, and formats the directory of Kafka. Odradek formats
+// its own.
+func (n *Node) prepareStorage(ctx context.Context, faults []string) (err error) {
+	if slices.Contains(faults, PowerCut) {
+		n.disk = &disk{image: n.Data + ".ext4", dir: n.Data}
 		err = n.disk.create()
 	}
 	if err == nil && n.Kafka != nil {
@@ -102,6 +106,9 @@ func (n *Node) prepareStorage(ctx context.Context) (err error) {
 	}
 	if err == nil && n.disk != nil {
 		err = run(ctx, "sync", "-f", n.Data)
+	}
+	if err == nil && slices.ContainsFunc(faults, needsFUSE) {
+		err = n.mountFUSE()
 	}
 	if err != nil {
 		return fmt.Errorf("storage of node %d: %w", n.ID, err)
@@ -149,7 +156,7 @@ func (n *Node) Start() error {
 		return errors.Join(fmt.Errorf("start node %d: %w", n.ID, err), log.Close())
 	}
 	ready, exited := make(chan struct{}), make(chan struct{})
-	n.cmd, n.ready, n.exited, n.isKilled = cmd, ready, exited, false
+	n.cmd, n.ready, n.exited, n.needsRestart = cmd, ready, exited, false
 	go func() {
 		defer close(exited)
 		defer log.Close()
