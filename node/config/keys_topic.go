@@ -6,8 +6,15 @@ var topicKeys = sortedKeys([]Key{
 		"cleanup.policy", list, new("delete"), listOf("compact", "delete"), Supported,
 		"What happens to old records: delete by age and size, compact by key, or both.",
 	},
-	{"compression.gzip.level", integer, new("-1"), gzipLevel, Supported, "Level of gzip."},
-	{"compression.lz4.level", integer, new("9"), between(1, 17), Supported, "Level of lz4."},
+	{"compression.gzip.level", integer, new("-1"), gzipLevel, Supported, "Level of gzip; at most 8 is used."},
+	{
+		"compression.lz4.level",
+		integer,
+		new("9"),
+		between(1, 17),
+		Supported,
+		"9 is fast; all others are one slower level.",
+	},
 	{
 		"compression.type", text, new("producer"), oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
 		Supported,

@@ -2,8 +2,22 @@ package config
 
 // topicDefaultKeys are the defaults of topics.
 var topicDefaultKeys = []Key{
-	{"compression.gzip.level", integer, new("-1"), gzipLevel, Supported | ClusterWide, "Level of gzip."},
-	{"compression.lz4.level", integer, new("9"), between(1, 17), Supported | ClusterWide, "Level of lz4."},
+	{
+		"compression.gzip.level",
+		integer,
+		new("-1"),
+		gzipLevel,
+		Supported | ClusterWide,
+		"Level of gzip; at most 8 is used.",
+	},
+	{
+		"compression.lz4.level",
+		integer,
+		new("9"),
+		between(1, 17),
+		Supported | ClusterWide,
+		"9 is fast; all others are one slower level.",
+	},
 	{
 		"compression.type", text, new("producer"), oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
 		Supported | ClusterWide,

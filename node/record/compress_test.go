@@ -100,19 +100,22 @@ func TestASnappyBlockWithAWrongLengthIsRefused(t *testing.T) {
 	}
 }
 
-func TestTheHighestZstdLevelsDoNotGetTheLargeEncoder(t *testing.T) {
+func TestTheMostExpensiveLevelsAreNotUsed(t *testing.T) {
 	var data []byte
-	for i := range 20_000 {
-		data = fmt.Appendf(data, "%d ", i*i%1009)
+	for i := range 4000 { // two letters make the search for matches long
+		data = fmt.Appendf(data, "%b", i*i%100_003)
 	}
-	compress := func(level int) []byte {
-		out, err := record.NewCompressor().Compress(nil, data, record.Zstd, record.Levels{Zstd: level})
+	compress := func(codec record.Codec, levels record.Levels) []byte {
+		out, err := record.NewCompressor().Compress(nil, data, codec, levels)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return out
 	}
-	if !bytes.Equal(compress(22), compress(9)) {
-		t.Error("level 22 is not compressed as level 9")
+	highest, used := record.Levels{Gzip: 9, LZ4: 17, Zstd: 22}, record.Levels{Gzip: 8, LZ4: 1, Zstd: 9}
+	for _, codec := range codecs[1:] {
+		if !bytes.Equal(compress(codec, highest), compress(codec, used)) {
+			t.Errorf("%v: the levels %+v are not compressed as %+v", codec, highest, used)
+		}
 	}
 }

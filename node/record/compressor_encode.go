@@ -10,8 +10,21 @@ import (
 	"github.com/pierrec/lz4/v4"
 )
 
-// compressWork is the work to compress one byte (see Compressor.Meter).
-const compressWork = 8
+// compressWork returns the work to compress one byte (see Compressor.Meter). It is that for the slowest data known,
+// because a client can choose both the level and the data.
+func compressWork(codec Codec, levels Levels) int {
+	switch {
+	case codec == LZ4 && lz4Level(levels.LZ4) != lz4.Fast:
+		return 160
+	case codec == Gzip && levels.Gzip >= 8:
+		return 80
+	case codec == Gzip && levels.Gzip == 7:
+		return 40
+	case codec == Zstd && levels.Zstd >= 6:
+		return 24
+	}
+	return 8
+}
 
 // Compress appends the compressed data to dst. It fails only for an undefined codec or level, and with the
 // error of Meter.
@@ -34,7 +47,7 @@ func (c *Compressor) compressFrom(dst []byte, src io.Reader, codec Codec, levels
 		n, err := io.ReadFull(src, c.chunkBuffer())
 		more = err == nil
 		if err == nil || err == io.EOF || err == io.ErrUnexpectedEOF {
-			err = c.meter(compressWork * n)
+			err = c.meter(compressWork(codec, levels) * n)
 		}
 		if err == nil {
 			_, err = w.Write(c.chunk[:n])
@@ -85,12 +98,15 @@ func (c *Compressor) writer(codec Codec, levels Levels, out *bytes.Buffer) (io.W
 	return nil, fmt.Errorf("codec %d: %w", codec, ErrCodec)
 }
 
+// maxGzipLevel limits the time of a step. Level 9 of the library needs up to 7 µs for each byte.
+const maxGzipLevel = 8
+
 func (c *Compressor) gzipWriter(level int, out io.Writer) (io.WriteCloser, error) {
 	if level == 0 {
 		level = gzip.DefaultCompression
 	}
 	if c.gzipW == nil {
-		w, err := gzip.NewWriterLevel(out, level)
+		w, err := gzip.NewWriterLevel(out, min(level, maxGzipLevel))
 		if err != nil {
 			return nil, fmt.Errorf("compression.gzip.level %d: %w", level, err)
 		}
@@ -100,20 +116,14 @@ func (c *Compressor) gzipWriter(level int, out io.Writer) (io.WriteCloser, error
 	return c.gzipW, nil
 }
 
-// lz4Levels are the library's constants for levels 1 to 9.
-var lz4Levels = [...]lz4.CompressionLevel{lz4.Level1, lz4.Level2, lz4.Level3, lz4.Level4, lz4.Level5,
-	lz4.Level6, lz4.Level7, lz4.Level8, lz4.Level9}
-
-// lz4Level returns the library's constant for a value of compression.lz4.level. As in Kafka, the
-// default 9 means the fast compressor. Levels above 9 are treated as 9 of the library.
+// lz4Level returns the library's constant for a value of compression.lz4.level. As in Kafka, the default 9 means the
+// fast compressor. All others are level 1 of the library. Its higher levels save hardly a byte more, and need up to
+// 1 µs for each.
 func lz4Level(level int) lz4.CompressionLevel {
-	switch {
-	case level <= 0 || level == 9:
+	if level <= 0 || level == 9 {
 		return lz4.Fast
-	case level < len(lz4Levels):
-		return lz4Levels[level-1]
 	}
-	return lz4.Level9
+	return lz4.Level1
 }
 
 // lz4Writer returns a writer for a format that Java clients read: independent blocks of 64 KiB,
@@ -157,12 +167,13 @@ func (c *Compressor) zstdWriter(level int, out io.Writer) (io.WriteCloser, error
 
 // meteredWriter is the writer of a codec, which reports its work.
 type meteredWriter struct {
-	c     *Compressor
-	codec io.Writer
+	c        *Compressor
+	codec    io.Writer
+	byteWork int
 }
 
 func (w meteredWriter) Write(piece []byte) (int, error) {
-	if err := w.c.meter(compressWork * len(piece)); err != nil {
+	if err := w.c.meter(w.byteWork * len(piece)); err != nil {
 		return 0, err
 	}
 	return w.codec.Write(piece)

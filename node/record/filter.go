@@ -111,7 +111,7 @@ func (f *Filter) compressKept(shift int64) error {
 	if f.pending == nil {
 		f.pending = bufio.NewWriterSize(nil, chunkSize)
 	}
-	f.pending.Reset(meteredWriter{f.Compressor, w})
+	f.pending.Reset(meteredWriter{f.Compressor, w, compressWork(f.source.Codec(), f.Levels)})
 	if err := f.writeKept(f.pending, shift); err != nil {
 		return err
 	}

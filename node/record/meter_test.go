@@ -137,3 +137,31 @@ func TestASnappyBlockAboveTheLimitIsNotDecoded(t *testing.T) {
 		t.Errorf("%d bytes allocated, error %v", bytes, err)
 	}
 }
+
+func TestASlowLevelCountsAsMoreWork(t *testing.T) {
+	const size = 1 << 20
+	for codec, levels := range map[record.Codec]record.Levels{
+		record.Gzip: {Gzip: 9}, record.LZ4: {LZ4: 17}, record.Zstd: {Zstd: 22},
+	} {
+		total, c := 0, record.NewCompressor()
+		c.Meter = func(work int) error {
+			total += work
+			return nil
+		}
+		builder := record.NewBuilder(c)
+		builder.Codec, builder.Levels = codec, levels
+		builder.Append(record.Record{Timestamp: now, Value: make([]byte, size)})
+		b, err := builder.Build()
+		if err != nil || total < 20*size {
+			t.Fatalf("%v: building is work of %d, error %v", codec, total, err)
+		}
+		f := record.Filter{Compressor: c, Levels: levels}
+		total = 0
+		if _, err = f.Select(b, func(record.Keyed) bool { return true }); err == nil {
+			_, err = f.Build(now)
+		}
+		if err != nil || total < 20*size {
+			t.Errorf("%v: compaction is work of %d, error %v", codec, total, err)
+		}
+	}
+}
