@@ -34,6 +34,13 @@ func (s *Scope) ProducedExcess() time.Duration {
 	return s.m.Quotas.ProducedExcess(s.cause)
 }
 
+// ChargeProduced counts bytes of records for the cause of the current work.
+func (m *Machine) ChargeProduced(bytes int) {
+	if cause := m.Cause(); cause != nil && m.Quotas != nil {
+		m.Quotas.ChargeProduced(cause, bytes)
+	}
+}
+
 // Charge counts processing time for the cause of the current work.
 func (m *Machine) Charge(d time.Duration) {
 	if cause := m.Cause(); cause != nil && m.Quotas != nil {

@@ -60,8 +60,8 @@ func (w *appendWait) records() []byte { return w.j.request.Parts[w.i].Records }
 
 var errValidationPanic = errors.New("panic while validating records")
 
-// validate sets the batch of the part, or returns why it is invalid. It changes no state of the node, so a panic in it
-// is only an error of this request.
+// validate sets the batch of the part, or returns why it is invalid. It changes nothing of the node but quotas, so a
+// panic in it is only an error of this request.
 func (w *appendWait) validate(r *Replica, c *record.Compressor) (err error) {
 	defer func() {
 		if reason := recover(); reason != nil {
@@ -74,6 +74,9 @@ func (w *appendWait) validate(r *Replica, c *record.Compressor) (err error) {
 	rules := r.Rules(w.j.request.NoZstd)
 	rules.Compressor = c
 	w.batch, err = record.Validate(w.records(), rules)
+	if growth := len(w.batch.Batch) - len(w.records()); err == nil && growth > 0 {
+		w.j.s.ChargeProduced(growth) // the codec of the topic can turn kilobytes into megabytes
+	}
 	return err
 }
 

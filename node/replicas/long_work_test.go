@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/machine"
+	"odradek/node/meta"
 )
 
 func TestManyMarkersAreAppendedInTurns(t *testing.T) {
@@ -60,5 +61,28 @@ func TestLongBatchesOfAClientAboveItsQuotaDoNotDelayThoseOfOthers(t *testing.T) 
 	}
 	if drains := s.run(); drains < 16 || drains > 32 || len(s.finished) != 4 {
 		t.Errorf("%d responses after %d drains; one batch takes 16", len(s.finished), drains)
+	}
+}
+
+// producedBytes is a machine.Quotas that counts the records that a node writes for clients.
+type producedBytes struct {
+	oneAboveQuota
+	byPrincipal map[string]int
+}
+
+func (p producedBytes) ChargeProduced(c *env.Cause, bytes int) { p.byPrincipal[c.Principal] += bytes }
+
+func TestABatchThatGrowsByTheCodecOfItsTopicCountsWithItsNewSize(t *testing.T) {
+	s, charged := newAppendOrder(1), map[string]int{}
+	s.Quotas = producedBytes{byPrincipal: charged}
+	c := &s.Get(meta.PartitionKey{}).topic.config
+	c.CompressionType, c.MaxMessageBytes = "uncompressed", 8<<20
+	for principal, size := range map[string]int{"at once": 10_000, "in a task": 4 << 20} {
+		b := batchOfZeros(t, size)
+		s.Out.For(&env.Cause{Principal: principal}, func() { s.produce(principal, 0, b) })
+		s.run()
+		if total := len(b) + charged[principal]; total < size || total > size+100 {
+			t.Errorf("%s: a value of %d bytes counts as %d", principal, size, total)
+		}
 	}
 }
