@@ -1,6 +1,13 @@
 package replicas
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"odradek/node/storage"
+	"odradek/node/storage/manifest"
+)
 
 func TestAReplicaIsListedOnceHoweverOftenItBecomesActive(t *testing.T) {
 	s := newSet(t)
@@ -36,5 +43,23 @@ func TestUnsavedBytesOfARemovedReplicaDoNotCount(t *testing.T) {
 	s.tickPartitions()
 	if s.checkpointer.unsaved != 200 {
 		t.Fatalf("%d bytes are left", s.checkpointer.unsaved)
+	}
+}
+
+func TestDeletedReplicasDoNotWaitForTheClosingOfIdleLogs(t *testing.T) {
+	s := newSet(t)
+	stays, idle, active := newReplica(s, 0, 1), newReplica(s, 1, 1), newReplica(s, 2, 1)
+	for _, r := range []*Replica{stays, idle, active} {
+		r.log = storage.NewIdleLog(manifest.IdleLog{}, &r.topic.log)
+		r.partition.AttachClosed(r.log)
+		r.transition(eventOpened)
+	}
+	s.idleLogs.add(idle)
+	s.idleLogs.add(stays)
+	s.detach(idle, kerr.UnknownTopicOrPartition)
+	s.detach(active, kerr.UnknownTopicOrPartition)
+	s.tickPartitions()
+	if queue := s.idleLogs.queue; len(queue) != 1 || queue[0].r != stays {
+		t.Errorf("%d replicas stay in memory for log.max.idle.ms", len(queue))
 	}
 }

@@ -3,6 +3,7 @@ package replicas
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"odradek/node/env"
@@ -40,13 +41,19 @@ type idleReplica struct {
 
 // add records that a replica is idle since now.
 func (l *idleLogs) add(r *Replica) {
-	if r.state.isOpen() && !r.jobs.has(jobIdleCheck) && l.closeAfter > 0 {
+	if r.state == stateOpen && !r.jobs.has(jobIdleCheck) && l.closeAfter > 0 {
 		r.jobs.add(jobIdleCheck)
 		l.queue = append(l.queue, idleReplica{r, l.shard.Now.Mono})
 		if len(l.queue) == 1 {
 			l.schedule()
 		}
 	}
+}
+
+// dropRemoved frees the memory of the replicas that were removed. Otherwise a client that creates and deletes topics
+// would keep all of them for closeAfter.
+func (l *idleLogs) dropRemoved() {
+	l.queue = slices.DeleteFunc(l.queue, func(x idleReplica) bool { return x.r.state.isRemoved() })
 }
 
 // schedule sets the timer for the next round, if a replica is idle.

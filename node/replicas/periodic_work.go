@@ -65,10 +65,15 @@ func (s *Set) tickPartitions() {
 	for r := range s.active.openLogs() {
 		r.partition.Follower().FollowLeaderStart(s.Now, s.Out)
 	}
+	hasRemoved := false
 	s.active.removeIdle(func(r *Replica) {
 		s.checkpointer.count(r)
 		s.idleLogs.add(r)
+		hasRemoved = hasRemoved || r.state.isRemoved()
 	})
+	if hasRemoved {
+		s.idleLogs.dropRemoved()
+	}
 }
 
 // updateManifests writes the entries of logs and journals that have changed to the manifests.

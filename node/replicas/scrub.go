@@ -79,6 +79,7 @@ func (c *scrubber) read(t *env.Task, left int64) error {
 		}
 		left -= max(read, minScrubCost)
 		if ended {
+			c.queue[0] = nil
 			c.queue = c.queue[1:]
 		}
 		if err := t.Yield(); err != nil {
