@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"errors"
 	"testing"
 
@@ -44,4 +45,22 @@ func TestARollingUpgradeFillsANewTableAndRefusesANewFold(t *testing.T) {
 	c.produce("lines", "2")
 	i.awaitCount("2", 1)
 	awaitOutput("windows", "0", "1", "2", "2")
+}
+
+func TestAFirstVersionFillsItsTablesIfAnotherProgramHasCommittedOffsets(t *testing.T) {
+	c, app := startCluster(t), copyLines()
+	table := app.Table(textTopic("lines"), streams.NewStore[string, string]("table"))
+	app.Stream(textTopic("left")).LeftJoin(table, func(l string, r *string) string {
+		return l + *cmp.Or(r, new(" without a row"))
+	}).To(textTopic("pairs"))
+	c.produce("lines", "0", "1")
+	offsets := kadm.Offsets{}
+	offsets.AddOffset("lines", streams.Murmur2.Partition([]byte("key"), partitions), 2, -1)
+	await(t, func() error { return c.admin.CommitAllOffsets(t.Context(), "app", offsets) })
+	c.produce("left", "sale")
+
+	c.start(app, streams.Options{ExactlyOnce: true})
+	await(t, func() error { return compare("pairs", c.read().results("pairs"), results{"key": {"sale1"}}) })
+	c.produce("lines", "2")
+	await(t, func() error { return compare("windows", c.read().results("windows"), results{"key": {"2"}}) })
 }

@@ -28,6 +28,8 @@ func (p *Plan) newFill(source *Source, end int64, version string) *fill {
 	readers := p.Earlier // any of them, if a tool has set the offset
 	if v := p.Earlier.withID(version); v != nil {
 		readers = Versions{v}
+	} else if p.Earlier.InheritOffsets() {
+		readers = Versions{{}} // a program without these tables
 	}
 	f := &fill{end: end, version: version}
 	for _, store := range p.Stores {

@@ -10,12 +10,14 @@ import (
 // Version describes a topology as far as that can be compared: it has no functions. Its texts are stored,
 // so changing their wording stops existing applications.
 type Version struct {
-	ID     string   `json:"id"`     // a hash of the other fields
+	ID     string   `json:"id"`     // a hash of the topics, origins and outputs
 	Topics []string `json:"topics"` // the input topics
 	// Origins says for each store and repartitioning, by its Schema.Name, where its records come from.
 	Origins map[string]string `json:"origins"`
 	// Outputs has, for each output topic, the stores and repartitionings in which its future records wait.
 	Outputs map[string][]string `json:"outputs"`
+	// InheritsOffsets is set if another program had committed offsets before the first version started.
+	InheritsOffsets bool `json:"inheritsOffsets,omitempty"`
 }
 
 // Versions are those that have run, in the order in which they last started.
@@ -28,6 +30,11 @@ func (vs Versions) With(v *Version) Versions {
 
 // Last returns the version that started last, or nil.
 func (vs Versions) Last() *Version { return vs.lastWhere(func(*Version) bool { return true }) }
+
+// InheritOffsets reports whether another program had committed offsets before the first version started.
+func (vs Versions) InheritOffsets() bool {
+	return slices.ContainsFunc(vs, func(v *Version) bool { return v.InheritsOffsets })
+}
 
 func (vs Versions) withID(id string) *Version {
 	return vs.lastWhere(func(v *Version) bool { return v.ID == id })

@@ -22,13 +22,16 @@ func (c *Client) checkUpgrade(m *manifest) (accepted []string, err error) {
 		return nil, c.failure("fetch committed offsets", err)
 	}
 	commits := core.Commits{}
+	hasOffsets := false
 	offsets.Each(func(o kadm.OffsetResponse) {
+		hasOffsets = hasOffsets || o.At > 0
 		commits[core.Partition{Topic: o.Topic, Index: o.Partition}] = core.Commit{Offset: o.At, Metadata: o.Metadata}
 	})
 	if err := m.refresh(); err != nil { // after the offsets, so that it has the versions that they name
 		return nil, err
 	}
 	c.plan.Earlier = m.versions
+	c.plan.Version.InheritsOffsets = m.versions.InheritOffsets() || (len(m.versions) == 0 && hasOffsets)
 	return c.plan.CheckUpgrade(commits)
 }
 
@@ -48,6 +51,10 @@ func (c *Client) recordVersion() error {
 		c.Log.Warn("a change that affects results was accepted", "change", change)
 	}
 	version := c.plan.Version
+	if len(m.versions) == 0 && version.InheritsOffsets {
+		c.Log.Warn("continuing at the offsets that another program has committed: tables of topics are filled, " +
+			"but other stores lack the earlier records. To read all input, use another application name")
+	}
 	c.plan.Earlier = m.versions.With(version)
 	if last := m.versions.Last(); last != nil && last.ID == version.ID {
 		return nil
