@@ -29,6 +29,9 @@ func groupTextKey(name string) GroupTextKey {
 	return GroupTextKey{mustFind(groupKeys, name, text).Name}
 }
 
+// String returns the name of the config.
+func (k GroupTextKey) String() string { return k.name }
+
 // GroupInt returns the effective number for a group with these configs.
 func (b *Broker) GroupInt(k GroupIntKey, configs map[string]string) int64 {
 	return b.groupInt(k.name, configs)

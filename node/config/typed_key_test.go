@@ -1,6 +1,7 @@
 package config
 
 import (
+	"fmt"
 	"testing"
 	"time"
 )
@@ -35,5 +36,11 @@ func TestATypedKeyMustMatchItsTable(t *testing.T) {
 			}()
 			intKey(name)
 		})
+	}
+}
+
+func TestAKeyOfAGroupIsPrintedAsItsName(t *testing.T) {
+	if text := fmt.Sprint(DeadLetterTopicName); text != "errors.deadletterqueue.topic.name" {
+		t.Error(text)
 	}
 }
