@@ -1,6 +1,8 @@
 package broker
 
 import (
+	"time"
+
 	"fmt"
 	"math"
 	"strconv"
@@ -34,6 +36,7 @@ func (k *call) forward() {
 // was no response: the change may or may not have been made.
 func (k *call) sendToController(req kmsg.Request, done func(kmsg.Response)) {
 	q := message.ForwardRequest{Req: req, From: new(k.sender()), Size: k.conns.node.limits.MemoryOf(len(k.frame))}
+	k.conns.machine.ChargeFuture(time.Duration(len(k.frame)) * machine.StateByteTime)
 	machine.SendRequest(k.conns.machine, machine.ControllerIndex, 0, q, done)
 }
 

@@ -24,7 +24,18 @@ func (qs *quotas) quotaOf(kind quota.Kind, c *env.Cause) quota.Quota {
 func (qs *quotas) Charge(c *env.Cause, d time.Duration) {
 	q := qs.quotaOf(quota.Request, c)
 	isMeasured := func(t *throttle) bool { return t.quotas[quota.Request] == q }
-	if q.Rate == 0 || slices.ContainsFunc(qs.served, isMeasured) {
+	if !slices.ContainsFunc(qs.served, isMeasured) {
+		qs.addWork(q, d)
+	}
+}
+
+// ChargeFuture counts processing time that is not a part of the current step.
+func (qs *quotas) ChargeFuture(c *env.Cause, d time.Duration) {
+	qs.addWork(qs.quotaOf(quota.Request, c), d)
+}
+
+func (qs *quotas) addWork(q quota.Quota, d time.Duration) {
+	if q.Rate == 0 {
 		return
 	}
 	amount := 100 * d.Seconds()

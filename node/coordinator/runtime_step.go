@@ -1,6 +1,8 @@
 package coordinator
 
 import (
+	"time"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -43,7 +45,22 @@ func (r *Runtime) handle(req *Request) {
 		if growth.Bytes > 0 {
 			r.Owners.claim(growth.ID, req.Client, out)
 		}
+		r.chargeRecords(out.Batches)
 	})
+}
+
+// chargeRecords counts what a request stores against the quota of its client. That can be much more than the request:
+// each committed offset repeats the name of its group.
+func (r *Runtime) chargeRecords(batches []Batch) {
+	bytes := 0
+	for _, b := range batches {
+		for _, x := range b.Records {
+			bytes += len(x.Key) + len(x.Value)
+		}
+	}
+	if bytes > 0 {
+		r.m.ChargeFuture(time.Duration(bytes) * machine.StateByteTime)
+	}
 }
 
 // DropRequest ends a request whose client has disconnected, with an error. Without one the sender would keep the

@@ -11,6 +11,9 @@ import (
 type Quotas interface {
 	// Charge counts processing time.
 	Charge(*env.Cause, time.Duration)
+	// ChargeFuture counts the estimated time of work that the current step only causes, such as the replication and
+	// compaction of what it stores.
+	ChargeFuture(*env.Cause, time.Duration)
 	// Excess returns how long further work for a client should wait because of Charge, and whether it has a quota.
 	Excess(*env.Cause) (excess time.Duration, hasQuota bool)
 	// ChargeProduced counts records that the node has written for a client against its producer_byte_rate.
@@ -45,6 +48,17 @@ func (m *Machine) ChargeProduced(bytes int) {
 func (m *Machine) Charge(d time.Duration) {
 	if cause := m.Cause(); cause != nil && m.Quotas != nil {
 		m.Quotas.Charge(cause, d)
+	}
+}
+
+// StateByteTime is the estimated time to write, replicate, replay and compact one byte of a node's state: of the
+// metadata, or of a coordinator's log.
+const StateByteTime = 100 * time.Nanosecond
+
+// ChargeFuture counts the time of later work for the cause of the current work.
+func (m *Machine) ChargeFuture(d time.Duration) {
+	if cause := m.Cause(); cause != nil && m.Quotas != nil {
+		m.Quotas.ChargeFuture(cause, d)
 	}
 }
 

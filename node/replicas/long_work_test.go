@@ -43,6 +43,7 @@ func TestABusyCleanerRestsForHalfOfTheTime(t *testing.T) {
 type oneAboveQuota string
 
 func (oneAboveQuota) Charge(*env.Cause, time.Duration)        {}
+func (oneAboveQuota) ChargeFuture(*env.Cause, time.Duration)  {}
 func (oneAboveQuota) ChargeProduced(*env.Cause, int)          {}
 func (oneAboveQuota) ProducedExcess(*env.Cause) time.Duration { return 0 }
 

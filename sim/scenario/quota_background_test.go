@@ -2,6 +2,7 @@ package scenario_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -89,6 +90,35 @@ func TestLoadsFromTheStoreCountAsRequestTime(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestWhatARequestStoresCountsAsRequestTime(t *testing.T) {
+	group := strings.Repeat("g", 32_000)
+	for name, prepare := range map[string]func(*rackCluster) (store func(i int)){
+		"offsets": func(c *rackCluster) func(int) {
+			node := c.commitOffset(group, 1, 0)
+			return func(i int) { c.request(node, commitRequest(group, int64(i), "")) }
+		},
+		"configs": func(c *rackCluster) func(int) {
+			const kind, key = kmsg.ConfigResourceTypeGroupConfig, "consumer.session.timeout.ms"
+			return func(i int) { c.request(0, configRequest(kind, group, key, fmt.Sprint(45_000+i))) }
+		},
+		"segments": func(c *rackCluster) func(int) {
+			c.configure("segment.ms=1")
+			return func(int) { c.put(nil) }
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newQuotaCluster(t, fewCoordinators...)
+			store := prepare(c)
+			c.expectThrottled(1, func() {
+				for i := range 60 {
+					store(i)
+					c.runFor(20 * time.Millisecond)
+				}
+			})
+		})
+	}
 }
 
 func TestALongCleaningDoesNotStopThoseOfOtherTopics(t *testing.T) {
