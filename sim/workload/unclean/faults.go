@@ -25,7 +25,8 @@ type follower struct {
 	kafka.Partition
 	client *client.Client
 
-	partitionEpoch int32 // the highest that it has seen
+	partitionEpoch int32   // the highest that it has seen
+	replicas       []int32 // in that epoch
 
 	read  []entry // by offset
 	epoch int32   // in which the leader has confirmed them; -1: none
@@ -43,7 +44,7 @@ type entry struct {
 type ackedRecord struct {
 	entry
 	offset  int64
-	isOnAll bool // all replicas were in sync
+	isOnAll bool // all replicas were in sync, and none was added since
 }
 
 // followers are the clients of the FaultsTopic.
@@ -106,6 +107,7 @@ func (x *follower) poll(s *client.Script, p *meta.Partition) int64 {
 		return -1
 	}
 	x.partitionEpoch = p.PartitionEpoch
+	x.noteReplicas(p)
 	if p.Leader < 0 {
 		req := &kmsg.ElectLeadersRequest{Version: 2, TimeoutMillis: 100, ElectionType: 1}
 		req.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: x.Topic, Partitions: []int32{x.Index}}}
@@ -130,6 +132,16 @@ func (x *follower) poll(s *client.Script, p *meta.Partition) int64 {
 		}
 	}
 	return resp.Topics[0].Partitions[0].HighWatermark
+}
+
+// noteReplicas notices a replica that a drain has added. It can be elected before it has copied any record.
+func (x *follower) noteReplicas(p *meta.Partition) {
+	if slices.ContainsFunc(p.Replicas, func(id int32) bool { return !slices.Contains(x.replicas, id) }) {
+		for i := range x.acked {
+			x.acked[i].isOnAll = false
+		}
+	}
+	x.replicas = slices.Clone(p.Replicas)
 }
 
 // truncate drops the records that the leader lacks in the last epoch that was read. If there are none, the others are
