@@ -62,6 +62,9 @@ func Restore(o *Operator, k Params, destroyed func()) (*meta.Image, error) {
 func RestoreAndContinue(o *Operator, k Params) (tiered.Restored, error) {
 	r := destroyCluster(o, k)
 	r.accepts = o.clients.CanContinueWith
+	for _, n := range o.w.Nodes() {
+		n.ResetClock() // the plan begins again, and its jumps must not add up to more than producers may deviate
+	}
 	if err := r.run(func() bool { return true }); err != nil {
 		return r.result, err
 	}

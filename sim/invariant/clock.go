@@ -13,6 +13,15 @@ import (
 // maxClockError is by how many ms a node's time may be wrong: it may agree with a clock that agrees with a right one.
 const maxClockError = 2 * machine.ClockTolerance
 
+// noteWrongClocks adds the nodes to wrongClocks whose clocks are wrong now.
+func (x *Checker) noteWrongClocks() {
+	for _, n := range x.w.Nodes() {
+		if n.ClockError() != 0 {
+			x.wrongClocks |= 1 << n.Index()
+		}
+	}
+}
+
 // checkTime checks the time of a shard's last step, in a cluster of three or more nodes in which a majority of the
 // clocks has always been right. Everything expires by Earliest, and all stored times are taken from Wall. So neither
 // may be wrong in the direction that deletes early. The workloads check that from outside, for what they let expire.
@@ -22,11 +31,11 @@ func (x *Checker) checkTime(n *world.Node, shard replicaShard) error {
 		return nil
 	}
 	now, hasStarted := timed.Time()
+	x.noteWrongClocks()
 	wrong, members := 0, 0
 	for _, other := range x.w.Nodes() {
 		if other.ClockError() != 0 {
 			wrong++
-			x.wrongClocks |= 1 << other.Index()
 		}
 		if !other.WasRemoved { // otherwise some nodes do not read its clock
 			members++

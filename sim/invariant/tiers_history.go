@@ -15,6 +15,7 @@ func (x *Checker) checkHistory(old []checkpointView) error {
 	const fastestClock = 1.15 // two faults of the kind drift
 	delay, kept := x.w.Store.History.Milliseconds(), x.store.checkpoints
 	period := max(min(delay/4, time.Hour.Milliseconds()), 1)
+	x.noteWrongClocks() // no broker may have run since a clock has jumped
 	if x.wrongClocks != 0 || x.store.hasLostCheckpoint {
 		return nil
 	}

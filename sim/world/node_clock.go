@@ -21,6 +21,9 @@ func (p *process) clockTime() env.Time {
 // ClockError returns by how much the wall clock of the node is ahead; negative: behind.
 func (n *Node) ClockError() time.Duration { return n.wallSkew }
 
+// ResetClock sets the wall clock of the node right.
+func (n *Node) ResetClock() { n.wallSkew = 0 }
+
 // monotonic returns the monotonic clock of the process.
 func (p *process) monotonic() time.Duration {
 	d := p.node.w.now - p.clockBase.since
