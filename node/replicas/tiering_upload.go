@@ -251,7 +251,7 @@ func (u *uploadSource) handleReadError(dst []byte, from int64, err error) (v sto
 
 // Producers implements tier.Source.
 func (u *uploadSource) Producers(end int64) []byte {
-	if u.job.kind != meta.Tiered || u.job.r.log.Producers().IsEmpty() {
+	if u.job.kind != meta.Tiered || !u.job.isCurrent() || u.job.r.log.Producers().IsEmpty() {
 		return nil
 	}
 	return u.job.r.log.Producers().Before(end).Encode(nil)

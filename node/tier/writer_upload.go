@@ -2,6 +2,7 @@ package tier
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"odradek/node/env"
@@ -84,7 +85,7 @@ func (s *segmentBuilder) build(t *env.Task, source Source) error {
 		}
 		v, err := source.Read(t, s.data, o.End, blockSize)
 		if err != nil {
-			s.finish(nil)
+			s.finish(s.snapshot(source, err))
 			return err
 		}
 		s.addBlock(&v)
@@ -92,12 +93,21 @@ func (s *segmentBuilder) build(t *env.Task, source Source) error {
 			break
 		}
 	}
-	var snapshot []byte
-	if source.Remaining(o.End) == 0 { // only the last one is ever read
-		snapshot = source.Producers(o.End)
-	}
-	s.finish(snapshot)
+	s.finish(s.snapshot(source, nil))
 	return nil
+}
+
+// snapshot returns the producers that are stored with the segment. Only those of the last one are ever read, but any
+// segment becomes the last one if the upload fails after it. A large snapshot is not worth that.
+func (s *segmentBuilder) snapshot(source Source, failure error) []byte {
+	if len(s.data) == 0 || errors.Is(failure, env.ErrCancelled) {
+		return nil
+	}
+	snapshot := source.Producers(s.object.End)
+	if len(snapshot) > BlockBytes && failure == nil && source.Remaining(s.object.End) > 0 {
+		return nil
+	}
+	return snapshot
 }
 
 // addBlock adds the batches that were appended to data.

@@ -1,9 +1,12 @@
 package tier
 
 import (
+	"errors"
+	"fmt"
 	"testing"
 
 	"odradek/node/env"
+	"odradek/node/storage"
 )
 
 // largeSegment is a source whose few records are at the end of a large local segment.
@@ -23,5 +26,40 @@ func TestAnUploadOfFewRecordsNeedsLittleMemory(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// failingSource has producers, and cannot read its last two records.
+type failingSource struct{ *fixture }
+
+func (failingSource) Producers(int64) []byte { return []byte("snapshot") }
+
+func (s failingSource) Read(t *env.Task, dst []byte, from int64, maxBytes int) (storage.Verified, error) {
+	if from >= int64(len(s.batches))-2 {
+		return storage.Verified{}, storage.ErrBusy
+	}
+	return s.fixture.Read(t, dst, from, maxBytes)
+}
+
+// A restore reads the producers from the last segment.
+func TestAnUploadThatFailsInTheMiddleEndsWithItsProducers(t *testing.T) {
+	for _, segmentBytes := range []int{1, SegmentBytes} { // the failure is after a segment, or within one
+		err := runFixture(env.Knobs{RemoteSegmentBytes: segmentBytes}, func(f *fixture) error {
+			for range 4 {
+				f.append(1, 0)
+			}
+			w := NewEmptyWriter(f.log, 0, 0)
+			if end, err := w.Upload(failingSource{f}, 0); end != 2 || err == nil {
+				return fmt.Errorf("the upload ends at %d with %v", end, err)
+			}
+			x, err := f.log.index(&w.root[0])
+			if err == nil && x.snapshotBytes == 0 {
+				return errors.New("the last segment has no snapshot")
+			}
+			return err
+		})
+		if err != nil {
+			t.Errorf("with segments of %d bytes: %v", segmentBytes, err)
+		}
 	}
 }
