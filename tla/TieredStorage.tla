@@ -13,6 +13,7 @@
 (*   requests that fail, are repeated, or take effect arbitrarily late.            *)
 (* - An object covers one offset. It is read back as soon as its put takes effect, *)
 (*   because reading back only enables other steps.                                *)
+(* - Tails are not modelled: no object is shared, or replaced by a longer one.     *)
 (* - Every offset is committed from the beginning, for the same reason. A cluster  *)
 (*   has one local log: that of the replica which has deleted the most.            *)
 (* - The head contains its checkpoint: a checkpoint is uploaded before the swap,   *)

@@ -213,7 +213,7 @@ func (b *topicBackup) records(index int32) iter.Seq2[*kgo.Record, error] {
 		p, l := meta.PartitionKey{Topic: b.topic.ID, Index: index}, b.topic.RemoteLog(index)
 		var segments []meta.RemoteObject
 		err := b.scan(func(s tier.Scanner) error {
-			return s.Walk(p, &l.List, func(o *meta.RemoteObject, damage error) error {
+			return s.Walk(p, l.Roots(), func(o *meta.RemoteObject, damage error) error {
 				if o.Level == 0 && o.End > l.Start {
 					segments = append(segments, *o)
 				}

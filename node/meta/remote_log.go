@@ -27,8 +27,12 @@ type RemoteLog struct {
 	Kind    RemoteKind
 	Version int64        // above that of the image before this List; its record may have a higher offset
 	Start   int64        // records before this offset are deleted, even if List still has them
-	List    RemoteObject // the root page of the list of segments; zero: there are none
+	List    RemoteObject // the root page of the list of segments; zero: there are none. See Roots
 	Oldest  RemoteObject // the first segment of List, by which retention decides without a request to the store
+
+	// Tail is the last segment if that is in a pack, and otherwise zero. No page lists it: BeforeTail is the root page
+	// of the other segments, or zero, and List is no object, but only the summary of both.
+	Tail, BeforeTail RemoteObject
 
 	// IsDownloading means that the leader's log is incomplete, because it is being copied from the Backup.
 	IsDownloading bool
@@ -53,6 +57,22 @@ type RemoteObject struct {
 
 	IndexBytes int32  // size of the page, or of the index of the segment
 	Checksum   uint32 // CRC-32C of these bytes
+	Position   int32  // of a segment in a pack, an object that it shares with other partitions; 0: it is in none
+}
+
+// IsInPack reports whether a segment is only a part of the object with its Version and Nonce.
+func (o *RemoteObject) IsInPack() bool { return o.Position > 0 }
+
+// Summarize returns the fields of a page that follow from its entries. There must be at least one.
+func Summarize(entries []RemoteObject) RemoteObject {
+	page := RemoteObject{Base: entries[0].Base, FirstEpoch: entries[0].FirstEpoch, MaxTimestamp: -1}
+	for _, o := range entries {
+		page.Level, page.MaxTimestamp = max(page.Level, o.Level+1), max(page.MaxTimestamp, o.MaxTimestamp)
+		page.End, page.LastEpoch = o.End, o.LastEpoch
+		page.Bytes += o.Bytes
+		page.Segments += o.Segments
+	}
+	return page
 }
 
 // Time returns the time in ms from which retention counts the age of a segment. If its records have no timestamp, that
@@ -85,6 +105,52 @@ func (l *RemoteLog) HasRecords() bool { return l.List.End > l.Start }
 
 // HasTiered reports whether the store may have the only copy of some records.
 func (l *RemoteLog) HasTiered() bool { return l.Kind == Tiered && l.HasRecords() }
+
+// HasTail reports whether the last segment is in a pack.
+func (l *RemoteLog) HasTail() bool { return l.Tail.IsInPack() }
+
+// TailStart returns the first offset of the tail that is not deleted, or End if there is none.
+func (l *RemoteLog) TailStart() int64 {
+	if l.HasTail() {
+		return max(l.Tail.Base, l.Start)
+	}
+	return l.End()
+}
+
+// Roots returns the objects that no page lists, in the order of their offsets: the root page and the tail, as far as
+// the log has them.
+func (l *RemoteLog) Roots() []RemoteObject {
+	switch {
+	case l.HasTail() && l.BeforeTail.Level > 0:
+		return []RemoteObject{l.BeforeTail, l.Tail}
+	case l.HasTail():
+		return []RemoteObject{l.Tail}
+	case l.List.Level > 0:
+		return []RemoteObject{l.List}
+	}
+	return nil
+}
+
+// WithoutTail returns the log up to its tail.
+func (l RemoteLog) WithoutTail() RemoteLog {
+	if l.HasTail() {
+		l.List, l.BeforeTail, l.Tail = l.BeforeTail, RemoteObject{}, RemoteObject{}
+	}
+	if !l.HasRecords() {
+		l.List, l.Oldest = RemoteObject{}, RemoteObject{}
+	}
+	return l
+}
+
+// WithTail returns the log followed by a segment in a pack. The log must be a result of WithoutTail.
+func (l RemoteLog) WithTail(tail RemoteObject) RemoteLog {
+	if !l.HasRecords() {
+		l.Start, l.Oldest = max(l.Start, tail.Base), tail
+	}
+	l.BeforeTail, l.Tail = l.List, tail
+	l.List = Summarize(l.Roots())
+	return l
+}
 
 // noRemoteLog is shared by all partitions that have never had one.
 var noRemoteLog RemoteLog
@@ -121,7 +187,7 @@ type RemoteLogRecord struct {
 
 const (
 	remoteLogType  = 20000
-	remoteLogBytes = 220 // in a snapshot
+	remoteLogBytes = 390 // in a snapshot
 )
 
 func (*RemoteLogRecord) recordType() recordType { return recordType{remoteLogType, 0} }
@@ -134,6 +200,8 @@ func (r *RemoteLogRecord) fields(c *codec) {
 	c.int64(&r.Log.Start)
 	r.Log.List.fields(c)
 	r.Log.Oldest.fields(c)
+	r.Log.Tail.fields(c)
+	r.Log.BeforeTail.fields(c)
 	c.bool(&r.Log.IsDownloading)
 	c.bool(&r.Log.IsRestored)
 	c.int64(&r.Log.RestoredEnd)
@@ -151,6 +219,7 @@ func (o *RemoteObject) fields(c *codec) {
 	c.int32(&o.LastEpoch)
 	c.int32(&o.IndexBytes)
 	field(c, &o.Checksum, kbin.AppendUint32, (*kbin.Reader).Uint32)
+	c.int32(&o.Position)
 }
 
 // applyTo replays the record.

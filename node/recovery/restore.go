@@ -54,14 +54,15 @@ func ReadStoreAsOf(t *env.Task, b *config.Broker, time int64) (*Store, error) {
 }
 
 // Verify sets the Damage, which a restore has to know. It checks that all objects exist, and reads those that the new
-// cluster has to download: a damaged one would keep its partition offline. s may be nil.
+// cluster has to download: a damaged backup would keep its partition offline, and a damaged tail would stop its
+// uploads. s may be nil.
 func (s *Store) Verify(t *env.Task, b *config.Broker) (err error) {
 	if s == nil {
 		return nil
 	}
 	v := bucket.Verifier{Scanner: tier.Scanner{Task: t, Requests: requestsOf(b)}, Image: s.Image}
-	v.ReadsContent = func(p meta.PartitionKey, _ *meta.RemoteObject) bool {
-		return s.Image.TopicByID(p.Topic).RemoteLog(p.Index).Kind == meta.Backup
+	v.ReadsContent = func(p meta.PartitionKey, o *meta.RemoteObject) bool {
+		return o.IsInPack() || s.Image.TopicByID(p.Topic).RemoteLog(p.Index).Kind == meta.Backup
 	}
 	s.Damage, err = v.Run(nil)
 	return err
@@ -212,12 +213,17 @@ func (s *Store) hasUnloweredOffsets() bool {
 }
 
 // skipDamage lets the remote log of a restored partition begin after records that the store lacks. A tiered log keeps
-// a gap in its middle: its readers get errors there, and the objects can be put back.
+// a gap in its middle: its readers get errors there, and the objects can be put back. A log ends before a
+// damaged tail, which would stop its uploads.
 func (d *decision) skipDamage(key meta.PartitionKey, outcome *Partition) {
 	for _, damage := range d.damage[key] {
 		outcome.Missing = append(outcome.Missing, damage)
-		if l := &outcome.Remote; l.Kind == meta.Backup || damage.From <= l.Start {
-			l.Start = max(l.Start, damage.To)
+		l := &outcome.Remote
+		if l.HasTail() && damage.To > l.Tail.Base {
+			*l = l.WithoutTail()
+		}
+		if damage.From < l.End() && (l.Kind == meta.Backup || damage.From <= l.Start) {
+			l.Start = max(l.Start, min(damage.To, l.End()))
 		}
 	}
 }

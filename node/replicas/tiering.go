@@ -26,7 +26,8 @@ type tiering struct {
 
 	isWritable    bool // the store belongs to this cluster
 	urgent, queue []*Replica
-	running       int
+	running       int  // jobs, without those that are packing
+	packing       int  // jobs that have handed over a tail, and need little memory until they end
 	isStarting    bool // startJobs is running
 
 	savedVersion int64         // of the metadata that the store is known to have; -1: none
@@ -50,6 +51,10 @@ type tieringStatus struct {
 	waitingSince time.Duration // since when there are records to upload; 0: there are none
 	flushEnd     int64         // the records before this offset are uploaded without waiting
 	hasFailed    bool          // the last job
+
+	unreadableEnd int64         // uploaded records before this offset may be damaged in the local log
+	tailNonce     int64         // of the tail that was seen last
+	tailSince     time.Duration // when that tail was seen first
 }
 
 func newTiering(s *shard, l *loader) *tiering {
@@ -67,6 +72,7 @@ func (x *tiering) configure() {
 	c, shards := x.shard.config, int64(max(x.shard.staticConfig.NumShards, 1))
 	x.client.MaxUploads = int(min(max(c.Int(config.RemoteLogManagerCopierThreadPoolSize)/shards, 2), most))
 	x.client.CacheBytes = x.shard.staticConfig.Int(config.OdradekRemoteCacheBytes) / shards
+	x.client.PackDelay = min(x.shard.staticConfig.Duration(config.RemoteLogManagerTaskIntervalMs)/10, maxPackDelay)
 }
 
 // HasStore reports whether the node has an object store.
@@ -128,7 +134,7 @@ func (t *topic) remoteKind() meta.RemoteKind {
 	return meta.NotRemote
 }
 
-// retentionLimit returns the offset below which retention may delete local records.
+// retentionLimit returns the offset below which retention may delete local records. Those of the tail stay.
 func (r *Replica) retentionLimit() int64 {
 	high, c := r.partition.HighWatermark(), &r.topic.config.Tiering
 	if !r.remote.HasTiered() && (!c.IsEnabled || c.IsCopyDisabled) {
@@ -136,7 +142,7 @@ func (r *Replica) retentionLimit() int64 {
 	}
 	limit := r.partition.Log().Start()
 	if r.tiering != nil && r.tiering.saved.Kind == meta.Tiered && r.remote.Kind == meta.Tiered && r.Leads() {
-		limit = max(limit, min(r.tiering.saved.End(), r.remote.End()))
+		limit = max(limit, min(r.tiering.saved.TailStart(), r.remote.TailStart()))
 	}
 	return min(limit, high)
 }
@@ -171,19 +177,37 @@ func (x *tiering) startJobs() {
 	}
 	x.isStarting = true
 	for _, queue := range []*[]*Replica{&x.urgent, &x.queue} {
-		for len(*queue) > 0 && x.running < 2*x.client.MaxUploads && !x.shard.stopping {
+		for len(*queue) > 0 && x.hasRoom() && !x.shard.stopping {
 			job := x.newJob((*queue)[0])
 			(*queue)[0], *queue = nil, (*queue)[1:]
 			x.running++
+			job.onPacking = func() { x.startPacking(job) }
 			job.r.readLog(job.run, func(err error) { x.finishJob(job, err) })
 		}
 	}
 	x.isStarting = false
 }
 
+// hasRoom reports whether another job may start.
+func (x *tiering) hasRoom() bool {
+	return x.running < 2*x.client.MaxUploads && x.running+x.packing < tier.MaxPackEntries
+}
+
+// startPacking lets further jobs start while one waits for its pack, so that their tails can join it.
+func (x *tiering) startPacking(job *tieringJob) {
+	job.isPacking = true
+	x.running--
+	x.packing++
+	x.shard.After(0, x.startJobs) // not within the task of the job
+}
+
 func (x *tiering) finishJob(job *tieringJob, err error) {
 	r := job.r
-	x.running--
+	if job.isPacking {
+		x.packing--
+	} else {
+		x.running--
+	}
 	r.jobs.remove(jobTiering)
 	r.tiering.hasFailed = err != nil && job.isCurrent() && !errors.Is(err, storage.ErrBusy)
 	if r.tiering.hasFailed {

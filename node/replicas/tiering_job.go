@@ -28,6 +28,9 @@ type tieringJob struct {
 	kind    meta.RemoteKind // that the configs of the topic ask for
 	t       *env.Task
 	hasMore bool // it has left records for the next job, so that other partitions get their turn
+
+	onPacking func() // is called before it waits for a pack
+	isPacking bool   // see tiering.packing
 }
 
 func (x *tiering) newJob(r *Replica) *tieringJob {
@@ -45,6 +48,7 @@ var tieringSteps = []struct {
 	{"damaged objects are not replaced", (*tieringJob).isRepairDue, (*tieringJob).repair},
 	{"retention in the store has failed", (*tieringJob).isTrimDue, (*tieringJob).trim},
 	{"an upload has failed; its records stay on the disks", (*tieringJob).isUploadDue, (*tieringJob).upload},
+	{"the newest uploaded records stay in their pack", (*tieringJob).isTailOld, (*tieringJob).replaceTail},
 }
 
 // isDue reports whether run has something to do. It needs neither the store nor an open log.

@@ -3,6 +3,7 @@ package replicas
 import (
 	"cmp"
 	"errors"
+	"time"
 
 	"odradek/node/config"
 	"odradek/node/env"
@@ -43,15 +44,24 @@ func (j *tieringJob) isUploadDue() bool {
 // isFlushing reports whether "odradek backup flush" waits for records that are not uploaded.
 func (j *tieringJob) isFlushing() bool { return j.tiering.uploadedEnd(j.r) < j.r.tiering.flushEnd }
 
-// isOverdue reports whether records have waited so long that they are uploaded before their segment is closed.
+// isOverdue reports whether records have waited so long that they are uploaded before their segment is closed. That is
+// so at each multiple of the upload interval: the tails of all partitions then share few packs.
 func (j *tieringJob) isOverdue() bool {
-	r := j.r
-	waited := r.s.Now.Mono - r.tiering.waitingSince
-	localMs := r.topic.config.Tiering.LocalRetentionMs
-	isExpired := j.kind == meta.Tiered && localMs >= 0 && waited.Milliseconds() >= localMs
-	hasLoweredOffsets := j.kind == meta.Backup && r.remote.End() < r.remote.RestoredEnd // see meta.RemoteLog
-	interval := r.s.shard.staticConfig.Duration(config.OdradekRemoteUploadIntervalMs)
-	return isExpired || hasLoweredOffsets || waited >= interval || j.isFlushing()
+	now, since := j.r.s.Now.Mono, j.r.tiering.waitingSince
+	interval := j.r.s.shard.staticConfig.Duration(config.OdradekRemoteUploadIntervalMs)
+	isNextInterval := interval == 0 || since < now.Truncate(interval)
+	return isNextInterval || j.isLocallyExpired(now-since) || j.hasLoweredOffsets() || j.isFlushing()
+}
+
+// isLocallyExpired reports whether records of an age should leave the disks.
+func (j *tieringJob) isLocallyExpired(age time.Duration) bool {
+	localMs := j.r.topic.config.Tiering.LocalRetentionMs
+	return j.kind == meta.Tiered && localMs >= 0 && age.Milliseconds() >= localMs
+}
+
+// hasLoweredOffsets reports whether the backup lacks offsets that a restore has lowered. See meta.RemoteLog.
+func (j *tieringJob) hasLoweredOffsets() bool {
+	return j.kind == meta.Backup && j.r.remote.End() < j.r.remote.RestoredEnd
 }
 
 // uploadEnd returns the offset up to which a tiered log is uploaded now.
@@ -102,15 +112,33 @@ func (j *tieringJob) upload() error {
 	if j.kind == meta.Backup && !j.canExtendBackup() {
 		return j.uploadBackupAgain()
 	}
-	source := &uploadSource{job: j, from: r.uploadStart(), end: r.partition.LastStable()}
+	started, end := r.s.Now.Mono, r.partition.LastStable()
 	if j.kind == meta.Tiered {
-		source.end = j.uploadEnd()
+		end = j.uploadEnd()
 	}
-	if source.end <= source.from {
-		r.tiering.waitingSince = r.s.Now.Mono // remote.copy.lag.* delays it: the log need not stay open
+	if end <= r.uploadStart() {
+		r.tiering.waitingSince = started // remote.copy.lag.* delays it: the log need not stay open
 		return nil
 	}
+	isDone, err := j.uploadTail(end)
+	if isDone && err == nil {
+		r.tiering.waitingSince = started
+	}
+	if isDone || err != nil {
+		return err
+	}
+	return j.extend(r.uploadStart(), end)
+}
+
+// extend uploads the records [from, end) as segments. The first one also gets the tail, and small segments before it.
+func (j *tieringJob) extend(from, end int64) error {
+	r := j.r
 	w, err := tier.NewWriter(j.tiering.logOf(r, r.remote, j.t), r.s.shard.image.Version(), r.remote.Start)
+	if err != nil {
+		return j.replaceIfUnusable(err)
+	}
+	source := &uploadSource{job: j, end: end, replacedEnd: from}
+	source.from, err = w.Rewind(from, j.rewritableFrom(), j.localSegmentAt(j.nextTailStart()).Base)
 	if err != nil {
 		return j.replaceIfUnusable(err)
 	}
@@ -135,7 +163,8 @@ func (j *tieringJob) uploadBackupAgain() error {
 func (j *tieringJob) copy(w *tier.Writer, source *uploadSource) error {
 	started := j.t.Now().Mono
 	end, failure := w.Upload(source, source.from)
-	if failure != nil && (j.kind == meta.Backup || end == source.from || errors.Is(failure, env.ErrCancelled)) {
+	hasProgress := end > max(source.from, source.replacedEnd)
+	if failure != nil && (j.kind == meta.Backup || !hasProgress || errors.Is(failure, env.ErrCancelled)) {
 		return failure
 	}
 	if err := j.checkWritable(); err != nil {
@@ -146,7 +175,7 @@ func (j *tieringJob) copy(w *tier.Writer, source *uploadSource) error {
 		return err
 	}
 	j.hasMore = end < source.end
-	if !j.hasMore {
+	if !j.hasMore && hasProgress {
 		j.r.tiering.waitingSince = started
 	}
 	return cmp.Or(j.commit(next), failure)
@@ -154,18 +183,19 @@ func (j *tieringJob) copy(w *tier.Writer, source *uploadSource) error {
 
 // uploadSource gives the records [from, end) of a leader's log to a tier.Writer.
 type uploadSource struct {
-	job       *tieringJob
-	from, end int64
-	purgeID   uint64 // with which a backup is read, see storage.Log.PurgeID
-	bytes     int64  // read so far
-	isWhole   bool   // it does not end after commitBytes
+	job         *tieringJob
+	from, end   int64
+	replacedEnd int64  // the records before this offset replace intact ones in the store
+	purgeID     uint64 // with which a backup is read, see storage.Log.PurgeID
+	bytes       int64  // read so far
+	isWhole     bool   // it does not end after commitBytes
 }
 
 // Remaining implements tier.Source.
 func (u *uploadSource) Remaining(from int64) int64 {
 	r := u.job.r
 	isEnough := u.job.kind == meta.Tiered && u.bytes >= cmp.Or(r.s.Out.Knobs.RemoteCommitBytes, commitBytes)
-	if from >= u.end || (isEnough && !u.isWhole) {
+	if from >= u.end || (isEnough && !u.isWhole && from > u.replacedEnd) {
 		return 0
 	}
 	for s := range r.log.Reader().SegmentsFrom(from) {
@@ -231,6 +261,10 @@ func (u *uploadSource) handleReadError(dst []byte, from int64, err error) (v sto
 		r.Verify(from)
 	}
 	damaged, isKnown := errors.AsType[*segment.DamagedError](err)
+	if from < u.replacedEnd && (isKnown || segment.IsCorrupt(err)) {
+		r.tiering.unreadableEnd = u.replacedEnd // the next job keeps the uploaded records
+		return v, err
+	}
 	if !isKnown || len(r.partition.State().Replicas) > 1 {
 		return v, err
 	}

@@ -33,7 +33,8 @@ type Client struct {
 	Machine    *machine.Machine
 	Rand       *rand.Rand
 	CacheBytes int64
-	MaxUploads int // segments that are in memory at a time
+	MaxUploads int           // segments that are in memory at a time
+	PackDelay  time.Duration // for how long a pack waits for further tails
 
 	items       map[itemKey]*item
 	loaded      list.List // of *item, the least recently used first
@@ -42,6 +43,7 @@ type Client struct {
 	queue       []*item   // not started yet
 	loads       int       // in flight
 	uploads     int       // in flight
+	pack        *pack     // that waits for further tails, or nil
 }
 
 // itemKey identifies a range of an object.

@@ -74,7 +74,7 @@ func DecodePage(b []byte, page *meta.RemoteObject) ([]meta.RemoteObject, error) 
 	objects, offset := decodeArray[meta.RemoteObject](d), page.Base
 	for _, o := range objects {
 		d.require(o.Base >= offset && o.End > o.Base && o.Level >= 0 && o.Level < page.Level)
-		d.require(o.Bytes > 0 && o.IndexBytes > 0)
+		d.require(o.Bytes > 0 && o.IndexBytes > 0 && o.Position == 0)
 		offset = o.End
 	}
 	d.require(len(objects) > 0 && offset == page.End)

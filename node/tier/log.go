@@ -30,13 +30,16 @@ var ErrDeadline = errors.New("the store has not answered in time")
 // span is a range of an object that has a checksum.
 type span struct {
 	object   *meta.RemoteObject
-	position int64
+	position int64 // from the beginning of the page or segment
 	size     int32
 	checksum uint32
 	decode   func([]byte, *meta.RemoteObject) (any, error)
 }
 
-func (s *span) key() itemKey { return itemKey{s.object.Version, s.object.Nonce, s.position} }
+// offset returns the position in the object of the store, which may be a pack.
+func (s *span) offset() int64 { return int64(s.object.Position) + s.position }
+
+func (s *span) key() itemKey { return itemKey{s.object.Version, s.object.Nonce, s.offset()} }
 
 func pageSpan(page *meta.RemoteObject) span {
 	decode := func(b []byte, o *meta.RemoteObject) (any, error) { return DecodePage(b, o) }
@@ -58,7 +61,7 @@ func (l *Log) startLoad(s span) *item {
 	key, requests := KeyOf(l.Key, s.object), l.Requests
 	x := &item{key: s.key(), bytes: int64(s.size) + itemOverhead}
 	x.load = func(t *env.Task) (value any, err error) {
-		done, err := requests.Do(t, env.Store{Kind: env.GetObject, Key: key, Off: s.position, Len: int(s.size)})
+		done, err := requests.Do(t, env.Store{Kind: env.GetObject, Key: key, Off: s.offset(), Len: int(s.size)})
 		if err == nil {
 			value, err = s.verify(key, done.Data)
 		}
@@ -81,7 +84,7 @@ func (s *span) verify(key string, data []byte) (value any, err error) {
 		value, err = s.decode(data, s.object)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s at byte %d: %w", key, s.position, err)
+		return nil, fmt.Errorf("%s at byte %d: %w", key, s.offset(), err)
 	}
 	return value, nil
 }
@@ -138,18 +141,21 @@ func (l *Log) batches(segment *meta.RemoteObject, b *block) ([]byte, error) {
 // search returns the first segment for which isAtOrAfter holds, or nil. That must also hold for all later segments,
 // and for a page if it holds for its last segment.
 func (l *Log) search(isAtOrAfter func(*meta.RemoteObject) bool) (*meta.RemoteObject, error) {
-	o := &l.List
-	if o.Level <= 0 || !isAtOrAfter(o) {
+	objects := l.Roots()
+	if len(objects) == 0 || !isAtOrAfter(&l.List) {
 		return nil, nil
 	}
-	for o.Level > 0 {
-		objects, err := l.page(o)
+	for {
+		o := &objects[sort.Search(len(objects)-1, func(i int) bool { return isAtOrAfter(&objects[i]) })]
+		if o.Level <= 0 {
+			return o, nil
+		}
+		var err error
+		objects, err = l.page(o)
 		if err != nil {
 			return nil, err
 		}
-		o = &objects[sort.Search(len(objects)-1, func(i int) bool { return isAtOrAfter(&objects[i]) })]
 	}
-	return o, nil
 }
 
 // segmentAt returns the first segment that ends after an offset, or nil.

@@ -42,7 +42,7 @@ func (s *TimeSearch) mayImprove(base, end, timestamp int64) bool {
 }
 
 // Run searches a log, which must have a Task. It reads only objects and blocks that may have a better match.
-func (s *TimeSearch) Run(l *Log) error { return s.visit(l, &l.List) }
+func (s *TimeSearch) Run(l *Log) error { return s.visitAll(l, l.Roots()) }
 
 func (s *TimeSearch) visit(l *Log, o *meta.RemoteObject) error {
 	if !s.mayImprove(o.Base, o.End, o.MaxTimestamp) {
@@ -55,6 +55,10 @@ func (s *TimeSearch) visit(l *Log, o *meta.RemoteObject) error {
 	if err != nil {
 		return err
 	}
+	return s.visitAll(l, objects)
+}
+
+func (s *TimeSearch) visitAll(l *Log, objects []meta.RemoteObject) error {
 	for _, child := range bestFirst(s, objects, func(o meta.RemoteObject) int64 { return o.MaxTimestamp }) {
 		if err := s.visit(l, &child); err != nil {
 			return err

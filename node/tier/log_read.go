@@ -101,7 +101,7 @@ func (l *Log) Producers() (*producers.State, error) {
 	}
 	done, err := l.Requests.Do(l.Task, env.Store{
 		Kind: env.GetObject, Key: KeyOf(l.Key, segment),
-		Off: segment.Bytes + int64(segment.IndexBytes), Len: int(x.snapshotBytes),
+		Off: int64(segment.Position) + segment.Bytes + int64(segment.IndexBytes), Len: int(x.snapshotBytes),
 	})
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package tier
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -81,7 +82,12 @@ func (f *fixture) upload(start int64, isCommitted bool) error {
 	if err != nil {
 		return err
 	}
-	if _, err := w.Upload(f, max(start, f.log.End())); err != nil {
+	localFrom, mergeFrom := f.w.Rand.Int64N(f.log.End()+1), f.w.Rand.Int64N(f.log.End()+1)
+	from, err := w.Rewind(max(start, f.log.End()), localFrom, mergeFrom)
+	if err != nil {
+		return err
+	}
+	if _, err := w.Upload(f, from); err != nil {
 		return err
 	}
 	next, err := w.Finish(meta.Tiered)
@@ -89,6 +95,26 @@ func (f *fixture) upload(start int64, isCommitted bool) error {
 		next.Version++
 		f.log.RemoteLog = &next
 	}
+	return err
+}
+
+// wholeSource returns all batches of a fixture in one block.
+type wholeSource struct{ *fixture }
+
+func (s wholeSource) Read(_ *env.Task, dst []byte, from int64, _ int) (storage.Verified, error) {
+	return storage.Verified{Buffer: append(dst, slices.Concat(s.batches[from:]...)...), End: int64(len(s.batches))}, nil
+}
+
+// extendTail appends a record and uploads it as a part of the tail, or of a segment if the tail would be too large.
+func (f *fixture) extendTail(timestamp int64, epoch int32) error {
+	f.append(timestamp, epoch)
+	tail, err := ReadTail(f.log, f.log.Version, wholeSource{f}, f.log.TailStart())
+	if tail == nil {
+		return errors.Join(err, f.upload(f.log.Start, true))
+	}
+	next, err := tail.Upload(meta.Tiered)
+	next.Version++
+	f.log.RemoteLog = &next
 	return err
 }
 
@@ -114,7 +140,7 @@ func (f *fixture) loseAndReplace(rng *rand.Rand) error {
 		}
 		return err
 	}
-	if err := s.Walk(f.log.Key, &f.log.List, read); err != nil {
+	if err := s.Walk(f.log.Key, f.log.Roots(), read); err != nil {
 		return err
 	}
 	lost := all[rng.IntN(len(all))]
@@ -129,7 +155,7 @@ func (f *fixture) loseAndReplace(rng *rand.Rand) error {
 	next, err := w.Finish(meta.Tiered)
 	next.Version++
 	f.log.RemoteLog = &next
-	return errors.Join(err, s.Walk(f.log.Key, &next.List, read))
+	return errors.Join(err, s.Walk(f.log.Key, next.Roots(), read))
 }
 
 // check compares a read, and the lookups by time and by epoch, with the batches.
@@ -169,14 +195,14 @@ func (f *fixture) check(rng *rand.Rand) error {
 func TestARemoteLogEqualsItsBatchesAfterUploadsAndRepairs(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type change struct {
-			Records, Deleted       uint8
-			FailsOnce, LosesObject bool
+			Records, Deleted, Tails uint8
+			FailsOnce, LosesObject  bool
 		}
 		changes := rapid.SliceOfN(rapid.Make[change](), 1, 15).Draw(t, "changes")
 		rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 0))
 		knobs := env.Knobs{
 			PageEntries: rapid.IntRange(2, 4).Draw(t, "entries"), ListedNames: rapid.IntRange(1, 9).Draw(t, "names"),
-			RemoteBlockBytes: 1, RemoteSegmentBytes: rapid.IntRange(1, 400).Draw(t, "bytes"),
+			RemoteBlockBytes: 1, RemoteSegmentBytes: rapid.IntRange(1, 900).Draw(t, "bytes"),
 		}
 		err := runFixture(knobs, func(f *fixture) (err error) {
 			epoch := int32(1)
@@ -190,6 +216,10 @@ func TestARemoteLogEqualsItsBatchesAfterUploadsAndRepairs(t *testing.T) {
 					err = f.upload(start, false)
 				}
 				err = errors.Join(err, f.upload(start, true))
+				for range c.Tails % 4 {
+					epoch += rng.Int32N(2)
+					err = errors.Join(err, f.extendTail(rng.Int64N(30), epoch))
+				}
 				if c.LosesObject {
 					err = errors.Join(err, f.loseAndReplace(rng))
 				}
@@ -248,7 +278,8 @@ func TestTheFormatsAreThoseOfEarlierReleases(t *testing.T) {
 	}
 	const long, short = "%016x", "%08x"
 	for layout, got := range map[string][]byte{
-		"000000000001" + long + long + "%02x" + long + long + long + long + long + short + short + short + short: page,
+		"000000000001" + long + long + "%02x" + long + long + long + long + long + short + short + short + short +
+			"00000000": page,
 		"000000000001" + long + long + long + short + short + short + "00000001" + short + long +
 			"00000001" + long + long + long + short: x.appendTo(nil),
 	} {
@@ -258,12 +289,30 @@ func TestTheFormatsAreThoseOfEarlierReleases(t *testing.T) {
 	}
 }
 
+func TestTheHeaderOfAPackHasAFixedFormatAndAChecksum(t *testing.T) {
+	b := encodePackHeader([]PackEntry{{meta.PartitionKey{Topic: env.UUID{15: 1}, Index: 2}, 3}})
+	if want := fmt.Sprintf("000000000001%032x%08x%016x", 1, 2, 3); fmt.Sprintf("%x", b[:len(b)-4]) != want {
+		t.Errorf("got %x, want %s and a checksum", b, want)
+	}
+	for i := range b {
+		damaged := slices.Clone(b)
+		damaged[i] ^= 1
+		if _, err := DecodePackHeader(damaged); !IsDamage(err) {
+			t.Errorf("with damage in byte %d: %v", i, err)
+		}
+	}
+}
+
 func FuzzDecode(f *testing.F) {
 	o := meta.RemoteObject{End: 2, Bytes: 5, IndexBytes: 1}
 	f.Add(encodePage([]meta.RemoteObject{o}))
 	f.Add((&index{blocks: []block{{End: 2, Size: 5}}}).appendTo(nil))
+	f.Add(encodePackHeader([]PackEntry{{Version: 1}}))
 	o.Level = 1
 	f.Fuzz(func(t *testing.T, b []byte) {
+		if entries, err := DecodePackHeader(b); err == nil && !bytes.HasPrefix(b, encodePackHeader(entries)) {
+			t.Errorf("accepted %+v", entries)
+		}
 		if objects, err := DecodePage(b, &o); err == nil && objects[len(objects)-1].End != o.End {
 			t.Errorf("accepted %+v", objects)
 		}

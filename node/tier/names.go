@@ -14,16 +14,21 @@ import (
 //
 //	topics/TOPIC-ID/PARTITION/segments/VERSION-BASE-NONCE
 //	topics/TOPIC-ID/PARTITION/pages/VERSION-BASE-NONCE
+//	packs/VERSION-0-NONCE
 const (
 	TopicsDir   = "topics/"
+	PacksDir    = "packs/"
 	segmentsDir = "segments/"
 	pagesDir    = "pages/"
 )
 
 func dirOf(p meta.PartitionKey) string { return fmt.Sprintf("%s%v/%d/", TopicsDir, p.Topic, p.Index) }
 
-// KeyOf returns the key of an object.
+// KeyOf returns the key of an object. That of a segment in a pack does not depend on the partition.
 func KeyOf(p meta.PartitionKey, o *meta.RemoteObject) string {
+	if o.IsInPack() {
+		return PacksDir + Name{Version: o.Version, Nonce: o.Nonce}.String()
+	}
 	return dirOf(p) + subdirOf(o.Level > 0) + Name{o.Version, o.Base, o.Nonce}.String()
 }
 

@@ -50,6 +50,29 @@ func (o Listed) Key(p meta.PartitionKey) string {
 func (s Scanner) EachPartition(dir string, visit func(meta.PartitionKey, []Listed) error) error {
 	var current meta.PartitionKey
 	var objects []Listed
+	err := s.eachName(dir, func(name string, size int64) error {
+		p, o, isOurs := parseKey(dir + name)
+		if !isOurs {
+			return nil
+		}
+		if p != current && len(objects) > 0 {
+			if err := visit(current, objects); err != nil {
+				return err
+			}
+			objects = nil
+		}
+		o.Size = size
+		current, objects = p, append(objects, o)
+		return nil
+	})
+	if err != nil || len(objects) == 0 {
+		return err
+	}
+	return visit(current, objects)
+}
+
+// eachName calls visit for each object below a directory, with its name in it and its size in bytes.
+func (s Scanner) eachName(dir string, visit func(name string, size int64) error) error {
 	for after, isLast := "", false; !isLast; {
 		var page *env.StoreDone
 		err := Retry(func() (err error) {
@@ -61,24 +84,12 @@ func (s Scanner) EachPartition(dir string, visit func(meta.PartitionKey, []Liste
 		}
 		for i, name := range page.Names {
 			after = name
-			p, o, isOurs := parseKey(dir + name)
-			if !isOurs {
-				continue
+			if err := visit(name, page.Sizes[i]); err != nil {
+				return err
 			}
-			if p != current && len(objects) > 0 {
-				if err := visit(current, objects); err != nil {
-					return err
-				}
-				objects = nil
-			}
-			o.Size = page.Sizes[i]
-			current, objects = p, append(objects, o)
 		}
 	}
-	if len(objects) == 0 {
-		return nil
-	}
-	return visit(current, objects)
+	return nil
 }
 
 // parseKey is the inverse of Listed.Key.
@@ -91,20 +102,26 @@ func parseKey(key string) (p meta.PartitionKey, o Listed, ok bool) {
 	return p, o, o.Key(p) == key
 }
 
-// Walk calls visit for an object of a partition and for all below it, in the order of their offsets. damage is the
-// error of a page that is missing or damaged. Other errors end the walk.
+// Walk calls visit for some objects of a partition and for all below them, in the order of their offsets. damage is
+// the error of a page that is missing or damaged. Other errors end the walk.
 func (s Scanner) Walk(
-	p meta.PartitionKey, o *meta.RemoteObject, visit func(o *meta.RemoteObject, damage error) error,
+	p meta.PartitionKey, objects []meta.RemoteObject, visit func(o *meta.RemoteObject, damage error) error,
 ) error {
-	if o.Segments == 0 {
-		return nil
+	for i := range objects {
+		if err := s.walkOne(p, &objects[i], visit); err != nil {
+			return err
+		}
 	}
+	return nil
+}
+
+func (s Scanner) walkOne(p meta.PartitionKey, o *meta.RemoteObject, visit func(*meta.RemoteObject, error) error) error {
 	if o.Level == 0 {
 		return visit(o, nil)
 	}
 	var entries []meta.RemoteObject
 	page := pageSpan(o)
-	err := s.read(KeyOf(p, o), int(page.size), func(key string, data []byte) error {
+	err := s.read(KeyOf(p, o), 0, int(page.size), func(key string, data []byte) error {
 		value, err := page.verify(key, data)
 		entries, _ = value.([]meta.RemoteObject)
 		return err
@@ -112,15 +129,15 @@ func (s Scanner) Walk(
 	if err == nil || IsDamage(err) {
 		err = visit(o, err)
 	}
-	for i := 0; err == nil && i < len(entries); i++ {
-		err = s.Walk(p, &entries[i], visit)
+	if err != nil {
+		return err
 	}
-	return err
+	return s.Walk(p, entries, visit)
 }
 
 // ReadSegment returns all batches of a segment, and verifies their checksums.
 func (s Scanner) ReadSegment(p meta.PartitionKey, o *meta.RemoteObject) (r Records, err error) {
-	err = s.read(KeyOf(p, o), int(o.Bytes)+int(o.IndexBytes), func(key string, data []byte) error {
+	err = s.read(KeyOf(p, o), int64(o.Position), int(o.Bytes)+int(o.IndexBytes), func(key string, data []byte) error {
 		whole := indexSpan(o)
 		value, err := whole.verify(key, data[min(int(o.Bytes), len(data)):])
 		if err != nil {
@@ -139,10 +156,10 @@ func (s Scanner) ReadSegment(p meta.PartitionKey, o *meta.RemoteObject) (r Recor
 	return r, err
 }
 
-// read passes the first bytes of an object to check.
-func (s Scanner) read(key string, size int, check func(key string, data []byte) error) error {
+// read passes a range of an object to check.
+func (s Scanner) read(key string, position int64, size int, check func(key string, data []byte) error) error {
 	return Retry(func() error {
-		done, err := s.Requests.Do(s.Task, env.Store{Kind: env.GetObject, Key: key, Len: size})
+		done, err := s.Requests.Do(s.Task, env.Store{Kind: env.GetObject, Key: key, Off: position, Len: size})
 		if err != nil {
 			return err
 		}

@@ -19,17 +19,17 @@ type Writer struct {
 	log     *Log
 	version int64
 	start   int64
-	root    []meta.RemoteObject
+	root    []meta.RemoteObject // only the last one may be in a pack
 }
 
 // NewWriter returns a writer that begins with the records of a log from an offset on. The log must have a Task.
 // version is that of an image in which the log is the current one.
 func NewWriter(l *Log, version, start int64) (*Writer, error) {
 	w := &Writer{log: l, version: version, start: start}
-	if l.List.End <= start {
+	w.root = slices.DeleteFunc(l.Roots(), func(o meta.RemoteObject) bool { return o.End <= start })
+	if len(w.root) == 0 || w.root[0].Level == 0 {
 		return w, nil // without a request, so that DeleteRecords gets rid of a damaged list
 	}
-	w.root = []meta.RemoteObject{l.List}
 	if err := w.expand(0); err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func NewWriter(l *Log, version, start int64) (*Writer, error) {
 
 // NewUnreadWriter is NewWriter for Replace. It reads no page yet, because the root page may be the damaged object.
 func NewUnreadWriter(l *Log, version int64) *Writer {
-	return &Writer{log: l, version: version, start: l.Start, root: []meta.RemoteObject{l.List}}
+	return &Writer{log: l, version: version, start: l.Start, root: l.Roots()}
 }
 
 // NewEmptyWriter is NewWriter for a version that keeps nothing.
@@ -133,14 +133,9 @@ func (w *Writer) Add(segment meta.RemoteObject) error {
 
 // putPage uploads a page that lists some objects.
 func (w *Writer) putPage(objects []meta.RemoteObject) (meta.RemoteObject, error) {
-	data, page := encodePage(objects), w.newObject(objects[0].Base)
-	page.FirstEpoch, page.IndexBytes, page.Checksum = objects[0].FirstEpoch, int32(len(data)), diskio.Checksum(data)
-	for _, o := range objects {
-		page.Level, page.MaxTimestamp = max(page.Level, o.Level+1), max(page.MaxTimestamp, o.MaxTimestamp)
-		page.End, page.LastEpoch = o.End, o.LastEpoch
-		page.Bytes += o.Bytes
-		page.Segments += o.Segments
-	}
+	data, page := encodePage(objects), meta.Summarize(objects)
+	page.Version, page.Nonce = w.version, w.log.Client.Rand.Int64()
+	page.IndexBytes, page.Checksum = int32(len(data)), diskio.Checksum(data)
 	return page, w.log.Requests.Create(w.log.Task, KeyOf(w.log.Key, &page), data)
 }
 
@@ -156,11 +151,18 @@ func (w *Writer) Finish(kind meta.RemoteKind) (next meta.RemoteLog, err error) {
 	if err := w.Trim(Retention{}); err != nil {
 		return next, err
 	}
-	next = *w.log.RemoteLog
+	var tail meta.RemoteObject
+	if last := len(w.root) - 1; last >= 0 && w.root[last].IsInPack() {
+		tail, w.root = w.root[last], w.root[:last]
+	}
+	next = w.log.WithoutTail()
 	next.Kind, next.Start, next.List, next.Oldest = kind, w.start, meta.RemoteObject{}, meta.RemoteObject{}
 	if len(w.root) > 0 {
 		next.Start, next.Oldest = max(w.start, w.root[0].Base), w.root[0]
 		next.List, err = w.putPage(w.root)
+	}
+	if tail.IsInPack() {
+		next = next.WithTail(tail)
 	}
 	return next, err
 }

@@ -31,7 +31,7 @@ type Source interface {
 }
 
 // Upload uploads records from an offset on, several segments at a time, and adds them to the list. It returns the
-// offset up to which it has done so, also with an error.
+// offset up to which it has done so, also with an error. Rewind comes first if the log may have a tail.
 func (w *Writer) Upload(source Source, from int64) (end int64, err error) {
 	t, c := w.log.Task, w.log.Client
 	var puts group
@@ -44,9 +44,7 @@ func (w *Writer) Upload(source Source, from int64) (end int64, err error) {
 		c.uploads++
 		s := &segmentBuilder{object: w.newObject(next)}
 		err = s.build(t, source)
-		if s.object.MaxTimestamp < 0 {
-			s.object.MaxTimestamp = min(-t.Now().Wall, record.NoTimestamp) // see RemoteObject.Time
-		}
+		s.ensureTime(t)
 		next, segments = s.object.End, append(segments, s)
 		puts.start(t, func(t *env.Task) error {
 			defer func() { c.uploads-- }()
@@ -137,6 +135,13 @@ func (s *segmentBuilder) finish(snapshot []byte) {
 	s.data = x.appendTo(s.data)
 	o.IndexBytes, o.Checksum = int32(len(s.data[o.Bytes:])), diskio.Checksum(s.data[o.Bytes:])
 	s.data, s.index = append(s.data, snapshot...), index{}
+}
+
+// ensureTime gives a segment without timestamps the time of its upload.
+func (s *segmentBuilder) ensureTime(t *env.Task) {
+	if s.object.MaxTimestamp < 0 {
+		s.object.MaxTimestamp = min(-t.Now().Wall, record.NoTimestamp) // see RemoteObject.Time
+	}
 }
 
 // put uploads the segment, unless it is empty.

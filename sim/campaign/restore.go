@@ -154,6 +154,9 @@ func (r *restore) runCommand(t *env.Task, _ *world.Node, b *config.Broker) (err 
 	_, err = recovery.Apply(t, req.Config, plan, o.w.Rand)
 	r.result.Image = meta.ImageFromSnapshot(plan.ClusterID, plan.Log.Offset, plan.Records)
 	r.result.Checkpoint = req.Store.Checkpoint
+	r.result.LacksOffsets = slices.ContainsFunc(plan.Partitions, func(p recovery.Partition) bool {
+		return p.Topic == meta.OffsetsTopic && len(p.Missing) > 0
+	})
 	return err
 }
 
@@ -181,7 +184,7 @@ func (r *restore) readStore(t *env.Task, b *config.Broker) (*recovery.Store, err
 }
 
 // checkMissing reports an error unless a plan lists exactly the records that the store lacks. The command does not read
-// the segments of tiered topics (docs/backup.md).
+// the segments of tiered topics, except for their tails (docs/backup.md).
 func (o *Operator) checkMissing(req recovery.Request, plan *recovery.Plan) {
 	var listed, lost []meta.RemoteDamage
 	for _, p := range plan.Partitions {
@@ -189,11 +192,11 @@ func (o *Operator) checkMissing(req recovery.Request, plan *recovery.Plan) {
 	}
 	store := o.w.Store
 	for _, object := range tiered.Objects(store, req.Store.Image) {
-		if !store.IsDamaged(object.Key) {
+		if !object.IsDamaged(store) {
 			continue
 		}
 		lost = append(lost, object.Offsets)
-		isNoticed := object.Kind() == meta.Backup || !object.NeedsReading(store)
+		isNoticed := object.Kind() == meta.Backup || object.IsTail() || !object.NeedsReading(store)
 		if isNoticed && !(req.AllowsMissing && tiered.Covers(listed, object.Offsets)) {
 			o.clients.ReportError("false-restore: %s is damaged, but the restore goes on and lists %+v",
 				object.Key, listed)

@@ -26,6 +26,7 @@ const (
 	Uploads         = "records uploaded"
 	LocalDeletions  = "uploaded records deleted locally"
 	RemoteDeletions = "object deleted"
+	SharedPacks     = "pack with several tails"
 	NoticedDamage   = "damaged object noticed"
 	Restores        = "cluster restored"
 )

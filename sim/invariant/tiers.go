@@ -28,6 +28,11 @@ type storeView struct {
 	hasLostCheckpoint bool // one was damaged at rest, so the history may have a gap
 }
 
+func (v *storeView) isSeen(key string) bool {
+	_, isSeen := v.seen[key]
+	return isSeen
+}
+
 // checkpointView is a checkpoint with its metadata.
 type checkpointView struct {
 	bucket.Checkpoint
@@ -37,11 +42,12 @@ type checkpointView struct {
 // remoteView is what the Checker knows about the remote log of a partition.
 type remoteView struct {
 	newest      meta.RemoteLog
-	deletable   int64 // local records before this offset may be deleted
-	restoredEnd int64 // the records before it were committed by the cluster that this one was restored from
-	isTiered    bool  // remote.storage.enable, with uploads
-	wasTiered   bool  // remote.storage.enable, at any time
-	wasLocal    bool  // isTiered was false at some time, so that retention could delete without an upload
+	tail        meta.RemoteObject // the last one that was checked
+	deletable   int64             // local records before this offset may be deleted
+	restoredEnd int64             // the records before it were committed by the cluster that this one was restored from
+	isTiered    bool              // remote.storage.enable, with uploads
+	wasTiered   bool              // remote.storage.enable, at any time
+	wasLocal    bool              // isTiered was false at some time, so that retention could delete without an upload
 }
 
 func (p *partitionState) metaKey() meta.PartitionKey {
@@ -70,10 +76,7 @@ func (x *Checker) checkRemote(n *world.Node, p *partitionState, l *meta.RemoteLo
 		return p.violation("uncommitted-uploaded", "the store has records up to %d, and they are committed up to %d",
 			l.List.End, p.highestWatermark)
 	}
-	if l.List.Segments == 0 {
-		return nil
-	}
-	return x.checkObject(n, p, &l.List)
+	return x.checkObjects(n, p, l.Roots())
 }
 
 // checkObject checks that an object exists. If it is new, it checks its content, and the objects that it lists.
@@ -83,7 +86,13 @@ func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteOb
 	if !exists {
 		return p.violation("object-missing", "the metadata name %s", key)
 	}
-	if _, isSeen := x.store.seen[key]; isSeen {
+	if o.IsInPack() { // the key does not identify it
+		if p.remote.tail == *o {
+			return nil
+		}
+		x.count(SharedPacks, x.store.isSeen(key))
+		p.remote.tail, data = *o, data[min(int(o.Position), len(data)):]
+	} else if x.store.isSeen(key) {
 		return nil
 	}
 	if o.Level == 0 {
@@ -95,6 +104,11 @@ func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteOb
 		return p.violation("object-damaged", "%s: %v", key, err)
 	}
 	x.store.seen[key] = objects
+	return x.checkObjects(n, p, objects)
+}
+
+// checkObjects checks the roots of a log, or the entries of a page.
+func (x *Checker) checkObjects(n *world.Node, p *partitionState, objects []meta.RemoteObject) error {
 	mayHaveGaps := p.remote.wasLocal || p.mayLoseCommitted || x.w.Exempts(exemption.LostMetadata, x.w.LosesMetadata)
 	for i := range objects {
 		if i > 0 && objects[i].Base != objects[i-1].End && !mayHaveGaps {
@@ -125,20 +139,12 @@ func (x *Checker) checkSegment(n *world.Node, p *partitionState, o *meta.RemoteO
 	return err
 }
 
-// names reports whether an object is the one with a key, or lists it.
-func (x *Checker) names(p *partitionState, o *meta.RemoteObject, name tier.Name) bool {
-	if name.Base < o.Base || name.Base >= o.End {
-		return false
-	}
-	if o.Nonce == name.Nonce {
-		return true
-	}
-	for _, child := range x.store.seen[tier.KeyOf(p.metaKey(), o)] {
-		if x.names(p, &child, name) {
-			return true
-		}
-	}
-	return false
+// names reports whether one of some objects has a name, or lists an object that has it.
+func (x *Checker) names(p *partitionState, objects []meta.RemoteObject, name tier.Name) bool {
+	return slices.ContainsFunc(objects, func(o meta.RemoteObject) bool {
+		mayList := o.Base <= name.Base && name.Base < o.End
+		return o.Nonce == name.Nonce || (mayList && x.names(p, x.store.seen[tier.KeyOf(p.metaKey(), &o)], name))
+	})
 }
 
 // storeChanged checks a change of the store.
@@ -147,8 +153,7 @@ func (x *Checker) storeChanged(key string) error {
 	if key == bucket.HeadKey {
 		return x.checkHead(data)
 	}
-	_, wasUsed := x.store.seen[key]
-	if exists || !wasUsed {
+	if exists || !x.store.isSeen(key) {
 		return nil
 	}
 	name, _ := tier.ParseName(key)
@@ -159,14 +164,14 @@ func (x *Checker) storeChanged(key string) error {
 		}
 	}
 	for _, p := range x.inOrder {
-		if !strings.HasPrefix(key, tier.TopicsDir+p.topic.String()) {
+		if !strings.HasPrefix(key, tier.TopicsDir+p.topic.String()) && !strings.HasPrefix(key, tier.PacksDir) {
 			continue
 		}
-		if x.topicExists(p) && x.names(p, &p.remote.newest.List, name) {
+		if x.topicExists(p) && x.names(p, p.remote.newest.Roots(), name) {
 			return p.violation("needed-object-deleted", "the metadata name %s", key)
 		}
 		for _, c := range x.store.checkpoints {
-			if t := c.image.TopicByID(p.topic); t != nil && x.names(p, &t.RemoteLog(p.index).List, name) {
+			if t := c.image.TopicByID(p.topic); t != nil && x.names(p, t.RemoteLog(p.index).Roots(), name) {
 				return p.violation("needed-object-deleted", "the checkpoint %s names %s", c.Key, key)
 			}
 		}
@@ -233,11 +238,32 @@ func (x *Checker) checkGarbage() error {
 		l := &p.remote.newest
 		for _, key := range x.w.Store.Keys(fmt.Sprintf("%s%v/%d/", tier.TopicsDir, p.topic, p.index)) {
 			name, _ := tier.ParseName(key)
-			_, wasUsed := x.store.seen[key]
-			isUnused := !x.topicExists(p) || (name.Version < l.Version && !x.names(p, &l.List, name))
-			if isUnused && (wasUsed || x.w.Knobs.AuditPeriod > 0) {
+			isUnused := !x.topicExists(p) || (name.Version < l.Version && !x.names(p, l.Roots(), name))
+			if isUnused && (x.store.isSeen(key) || x.w.Knobs.AuditPeriod > 0) {
 				return p.violation("object-not-deleted", "nothing needs %s", key)
 			}
+		}
+	}
+	return x.checkUnusedPacks()
+}
+
+// checkUnusedPacks is checkGarbage for packs. One with a damaged header stays.
+func (x *Checker) checkUnusedPacks() error {
+	for _, key := range x.w.Store.Keys(tier.PacksDir) {
+		name, _ := tier.ParseName(key)
+		data, _ := x.w.Store.Object(key)
+		entries, err := tier.DecodePackHeader(data)
+		mayBeNeeded := func(e tier.PackEntry) bool {
+			at := slices.IndexFunc(x.inOrder, func(p *partitionState) bool { return p.metaKey() == e.Partition })
+			if at < 0 {
+				return true
+			}
+			l := &x.inOrder[at].remote.newest
+			return x.topicExists(x.inOrder[at]) && (e.Version >= l.Version || l.Tail.Nonce == name.Nonce)
+		}
+		isUnused := err == nil && !slices.ContainsFunc(entries, mayBeNeeded)
+		if isUnused && (x.store.isSeen(key) || x.w.Knobs.AuditPeriod > 0) {
+			return fmt.Errorf("object-not-deleted: nothing needs %s", key)
 		}
 	}
 	return nil

@@ -120,7 +120,7 @@ func TestARestoreKeepsShareStateUpToTheRestoredEnd(t *testing.T) {
 	c.expect(c.initializeRequest("ahead"), nil)
 	c.expect(c.writeRequest("ahead", 0, 9), nil)
 	c.upload(5)
-	c.runFor(30 * time.Second)
+	c.runFor(41*time.Second - c.w.Now()%(10*time.Second)) // an upload interval has just begun
 
 	// The log is pruned again, and its new snapshots are not uploaded.
 	c.expect(c.writeRequest("behind", 0, 4), nil)

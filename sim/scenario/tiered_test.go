@@ -188,8 +188,8 @@ func TestRecordsInBothTiersCountOnceForRetention(t *testing.T) {
 	c.expectTiers(0, 0, 5, -1)
 	c.upload(2)
 	c.expectTiers(2, 2, 7, -1)
-	if segments, pages := c.objects("segments"), c.objects("pages"); len(segments) != 6 || len(pages) != 1 {
-		t.Errorf("the store has %v and %v", segments, pages)
+	if segments, pages := c.objects("segments"), c.objects("pages"); len(segments) != 5 || len(pages) != 1 {
+		t.Errorf("beside the tail, the store has %v and %v", segments, pages)
 	}
 }
 

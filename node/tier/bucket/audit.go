@@ -27,6 +27,7 @@ const (
 // controller. An audit lists all objects once, and sends one request at a time:
 //
 //	delete the checkpoints that the head lacks -> for each partition: verify it, and delete what no root needs
+//	  -> delete the packs that no root needs
 type auditor struct {
 	node     *local.Node
 	scope    *machine.Scope
@@ -86,7 +87,11 @@ func (a *auditor) audit(t *env.Task, head *Head, isPeriodic bool) error {
 	}
 	v := &Verifier{Scanner: tier.Scanner{Task: t, Requests: a.requests}, Image: images[head.Key]}
 	v.ReadsContent = a.sample(v.Image, isPeriodic)
-	err := v.EachPartition(tier.TopicsDir, func(p meta.PartitionKey, objects []tier.Listed) error {
+	packs, err := v.listPacks()
+	if err != nil {
+		return err
+	}
+	err = v.EachPartition(tier.TopicsDir, func(p meta.PartitionKey, objects []tier.Listed) error {
 		if err := v.verifyPartition(p, objects); err != nil {
 			return err
 		}
@@ -96,10 +101,11 @@ func (a *auditor) audit(t *env.Task, head *Head, isPeriodic bool) error {
 		return err
 	}
 	damage, err := v.finish(nil)
-	if err == nil {
-		a.report(damage, v.Image)
+	if err != nil {
+		return err
 	}
-	return err
+	a.report(damage, v.Image)
+	return deletePacks(v.Scanner, packs, head.roots(), images)
 }
 
 // noteFailure lets the next round drop a checkpoint that cannot be read.
@@ -167,15 +173,21 @@ func (a *auditor) deleteCheckpoints(t *env.Task, head *Head) error {
 	return nil
 }
 
+// firstKeptVersion returns the version from which on objects of a partition may be named by a later checkpoint than the
+// oldest one. If that lacks the topic, it was deleted before, or all its objects are newer.
+func firstKeptVersion(p meta.PartitionKey, oldest Checkpoint, images map[string]*meta.Image) int64 {
+	if t := images[oldest.Key].TopicByID(p.Topic); t != nil {
+		return t.RemoteLog(p.Index).Version
+	}
+	return oldest.Version + 1
+}
+
 // deleteUnused deletes the objects of a partition that are older than its log in the oldest checkpoint, and that no
-// root names. If that checkpoint lacks the topic, it was deleted before, or all its objects are newer.
+// root names.
 func deleteUnused(
 	s tier.Scanner, p meta.PartitionKey, objects []tier.Listed, roots []Checkpoint, images map[string]*meta.Image,
 ) error {
-	keptFrom := roots[0].Version + 1
-	if t := images[roots[0].Key].TopicByID(p.Topic); t != nil {
-		keptFrom = t.RemoteLog(p.Index).Version
-	}
+	keptFrom := firstKeptVersion(p, roots[0], images)
 	objects = slices.DeleteFunc(objects, func(o tier.Listed) bool { return o.Version >= keptFrom })
 	used := map[int64]bool{} // by nonce
 	for _, root := range roots {
@@ -183,7 +195,7 @@ func deleteUnused(
 		if t == nil || len(objects) == 0 {
 			continue
 		}
-		err := s.Walk(p, &t.RemoteLog(p.Index).List, func(page *meta.RemoteObject, damage error) error {
+		err := s.Walk(p, t.RemoteLog(p.Index).Roots(), func(page *meta.RemoteObject, damage error) error {
 			used[page.Nonce] = true
 			if damage != nil { // it may be put back, and list any object with its offsets
 				mayBeListed := func(o tier.Listed) bool { return page.Base <= o.Base && o.Base < page.End }

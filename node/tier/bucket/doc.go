@@ -4,7 +4,7 @@
 //	head                  the owner, the checkpoints, and known damage; the only object that is ever replaced
 //	heads/VERSION-...     a copy of it, in case it is deleted
 //	metadata/VERSION-...  checkpoints: all metadata, with the roots of the remote logs
-//	topics/...            see package tier
+//	topics/..., packs/... see package tier
 //
 // The owner is a metadata log (quorum.Position). A cluster id would not do: it is the same after a restore, and in
 // clusters that were made from one configuration.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"odradek/node/config"
@@ -229,13 +230,40 @@ func (k *Keeper) topicIDs() map[string]bool {
 	return ids
 }
 
+// surveyPacks reports whether the store has a pack with a topic of this cluster. If not, unknown is the directory of
+// another topic in a pack, or "".
+func (k *Keeper) surveyPacks(t *env.Task) (hasOwn bool, unknown string, _ error) {
+	s := tier.Scanner{Task: t, Requests: k.requests}
+	packs, err := s.ListPacks()
+	if err != nil {
+		return false, "", err
+	}
+	for _, pack := range slices.Backward(packs) {
+		entries, err := s.ReadPackHeader(pack.Name)
+		if err != nil && !tier.IsDamage(err) {
+			return false, "", err
+		}
+		for _, e := range entries {
+			if k.node.Image.TopicByID(e.Partition.Topic) != nil {
+				return true, "", nil
+			}
+			unknown = tier.TopicsDir + e.Partition.Topic.String() + "/"
+		}
+	}
+	return false, unknown, nil
+}
+
 // checkUnowned returns an error unless this cluster may take a store without a head: a new one, or its own.
 func (k *Keeper) checkUnowned(t *env.Task) error {
 	listed, err := k.requests.Do(t, env.Store{Kind: env.ListPrefixes, Key: tier.TopicsDir})
 	if err != nil {
 		return err
 	}
-	ids, isEmpty, unknown := k.topicIDs(), true, ""
+	hasOwnPack, unknown, err := k.surveyPacks(t)
+	if err != nil {
+		return err
+	}
+	ids, isEmpty := k.topicIDs(), !hasOwnPack
 	for _, id := range listed.Names {
 		dir := tier.TopicsDir + id + "/"
 		names, _, err := k.requests.List(t, dir, "") // some stores list directories that have become empty

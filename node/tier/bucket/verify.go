@@ -16,6 +16,7 @@ type Verifier struct {
 	// ReadsContent reports whether the checksums of a segment are verified, too. nil: of none.
 	ReadsContent func(p meta.PartitionKey, segment *meta.RemoteObject) bool
 
+	packs    map[int64]int64 // sizes by nonce
 	damage   []meta.RemoteDamage
 	verified map[meta.PartitionKey]bool
 }
@@ -26,10 +27,23 @@ func (v *Verifier) Run(only *meta.Topic) ([]meta.RemoteDamage, error) {
 	if only != nil {
 		dir += only.ID.String() + "/"
 	}
+	if _, err := v.listPacks(); err != nil {
+		return nil, err
+	}
 	if err := v.EachPartition(dir, v.verifyPartition); err != nil {
 		return nil, err
 	}
 	return v.finish(only)
+}
+
+// listPacks returns all packs, and keeps their sizes for verifyPartition.
+func (v *Verifier) listPacks() ([]tier.Listed, error) {
+	packs, err := v.ListPacks()
+	v.packs = map[int64]int64{}
+	for _, o := range packs {
+		v.packs[o.Nonce] = o.Size
+	}
+	return packs, err
 }
 
 // finish verifies the partitions of which the listing had no object.
@@ -65,7 +79,7 @@ func (v *Verifier) verifyPartition(p meta.PartitionKey, objects []tier.Listed) e
 	for _, o := range objects {
 		sizes[o.Nonce] = o.Size
 	}
-	return v.Walk(p, &l.List, func(o *meta.RemoteObject, err error) error {
+	return v.Walk(p, l.Roots(), func(o *meta.RemoteObject, err error) error {
 		if o.End <= l.Start {
 			return nil
 		}
@@ -89,10 +103,13 @@ func (v *Verifier) verifyPartition(p meta.PartitionKey, objects []tier.Listed) e
 }
 
 func (v *Verifier) verifySegment(p meta.PartitionKey, o *meta.RemoteObject, sizes map[int64]int64) (err error) {
+	if o.IsInPack() {
+		sizes = v.packs
+	}
 	switch size, exists := sizes[o.Nonce]; {
 	case !exists:
 		return fmt.Errorf("%s: %w", tier.KeyOf(p, o), env.ErrNoObject)
-	case size < o.Bytes+int64(o.IndexBytes):
+	case size < int64(o.Position)+o.Bytes+int64(o.IndexBytes):
 		return fmt.Errorf("%s has only %d bytes: %w", tier.KeyOf(p, o), size, tier.ErrDamaged)
 	case v.ReadsContent != nil && v.ReadsContent(p, o):
 		_, err = v.ReadSegment(p, o)

@@ -74,7 +74,7 @@ func (x *Workload) findUnhandledDamage() string {
 	readsAll := countSegments(image) < auditedSegments
 	for _, o := range Objects(store, image) {
 		switch {
-		case !store.IsDamaged(o.Key) || (!readsAll && o.NeedsReading(store)):
+		case !o.IsDamaged(store) || (!readsAll && o.NeedsReading(store)):
 		case !Covers(head.Damage, o.Offsets):
 			return fmt.Sprintf("damage-not-noticed: %s of %s is damaged, but the head lists %+v",
 				o.Key, o.Topic.Name, head.Damage)
@@ -89,7 +89,7 @@ func (x *Workload) findUnhandledDamage() string {
 // NeedsReading reports whether a listing and the pages do not show the damage of an object.
 func (o Object) NeedsReading(store *world.Store) bool {
 	data, _ := store.Object(o.Key)
-	return !o.IsPage && len(data) >= o.Size
+	return !o.IsPage && len(data) >= o.To
 }
 
 func countSegments(image *meta.Image) (n int64) {

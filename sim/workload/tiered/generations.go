@@ -29,6 +29,9 @@ const restoredMember = "restored"
 type Restored struct {
 	Image      *meta.Image // with which the new cluster has begun
 	Checkpoint bucket.Checkpoint
+	// LacksOffsets means that the restore has reported missing records of __consumer_offsets. Without a tail, a group
+	// has an earlier commit, which may be from before the origin.
+	LacksOffsets bool
 }
 
 // restoredRead is a read of a restored cluster.
@@ -156,6 +159,9 @@ func (r restoredRead) continueGroup(group string, l *kafka.CommittedLog) {
 	}
 	tp, now, remote := l.ForChecker(), r.Now(), r.remoteLog(l.Partition)
 	committed := r.findCommit(group, tp, metadata)
+	if committed < 0 && r.LacksOffsets {
+		committed = offset
+	}
 	if committed < 0 || offset != min(committed, remote.RestoredEnd, remote.End()) {
 		r.ReportError("after the restore, %s has the offset %d for %v, which was restored up to %d; "+
 			"its commit %q had %d", group, offset, tp, remote.RestoredEnd, metadata, committed)

@@ -1,7 +1,10 @@
 package tiered
 
 import (
+	"bytes"
+	"math"
 	"slices"
+	"strings"
 
 	"odradek/node/meta"
 	"odradek/node/tier"
@@ -11,11 +14,11 @@ import (
 
 // Object is a page or a segment with records that are not deleted.
 type Object struct {
-	Key     string
-	Size    int // of the part that an audit verifies, in bytes
-	IsPage  bool
-	Topic   *meta.Topic
-	Offsets meta.RemoteDamage // that are lost with it
+	Key      string
+	From, To int // the bytes [From, To) are those that an audit verifies
+	IsPage   bool
+	Topic    *meta.Topic
+	Offsets  meta.RemoteDamage // that are lost with it
 }
 
 // Kind returns the kind of the remote log that has the object.
@@ -26,7 +29,9 @@ func Objects(store *world.Store, image *meta.Image) (all []Object) {
 	for t := range image.Topics() {
 		for _, p := range t.Partitions {
 			key := meta.PartitionKey{Topic: t.ID, Index: p.Index}
-			all = appendObjects(all, store, t, key, &t.RemoteLog(p.Index).List)
+			for _, root := range t.RemoteLog(p.Index).Roots() {
+				all = appendObjects(all, store, t, key, &root)
+			}
 		}
 	}
 	return all
@@ -41,9 +46,10 @@ func appendObjects(
 	}
 	offsets := meta.RemoteDamage{Partition: p, From: max(o.Base, start), To: o.End}
 	if o.Level == 0 {
-		return append(all, Object{key, int(o.Bytes) + int(o.IndexBytes), false, t, offsets})
+		from := int(o.Position)
+		return append(all, Object{key, from, from + int(o.Bytes) + int(o.IndexBytes), false, t, offsets})
 	}
-	all = append(all, Object{key, int(o.IndexBytes), true, t, offsets})
+	all = append(all, Object{key, 0, int(o.IndexBytes), true, t, offsets})
 	if store.IsDamaged(key) {
 		return all
 	}
@@ -67,10 +73,31 @@ func DamageOne(w *world.World, image *meta.Image) {
 	}
 	p := world.OneOf(w.Rand, slices.Compact(partitions)...)
 	o := world.OneOf(w.Rand, slices.DeleteFunc(all, func(o Object) bool { return o.Offsets.Partition != p })...)
-	w.Store.Damage(o.Key, o.Size)
+	w.Store.Damage(o.Key, o.To)
 	name, _ := tier.ParseName(o.Key)
 	o.Offsets.From = name.Base // an earlier checkpoint may begin there
 	w.Store.EverDamaged = append(w.Store.EverDamaged, o.Offsets)
+	if !o.IsTail() {
+		return
+	}
+	data, _ := w.Store.Intact(o.Key)
+	entries, _ := tier.DecodePackHeader(data)
+	for _, e := range entries { // the image need not have their tails
+		if e.Partition != p {
+			anyOffset := meta.RemoteDamage{Partition: e.Partition, To: math.MaxInt64}
+			w.Store.EverDamaged = append(w.Store.EverDamaged, anyOffset)
+		}
+	}
+}
+
+// IsTail reports whether the object is a part of a pack.
+func (o Object) IsTail() bool { return strings.HasPrefix(o.Key, tier.PacksDir) }
+
+// IsDamaged reports whether the bytes of the object are damaged. Damage in a pack may hit only other tails.
+func (o Object) IsDamaged(store *world.Store) bool {
+	data, _ := store.Object(o.Key)
+	intact, _ := store.Intact(o.Key)
+	return store.IsDamaged(o.Key) && (len(data) < o.To || !bytes.Equal(data[o.From:o.To], intact[o.From:o.To]))
 }
 
 // DamageCheckpoint damages a checkpoint.
