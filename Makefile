@@ -152,6 +152,17 @@ mutants:
 interop:
 	ODRADEK_CHAOS=$(or $(CHAOS),60s) $(GO) test -tags interop -timeout 90m -v ./interop ./interop/browser ./cmd/odradek ./torture/...
 
+# Cuts the power of the real binary at each sync, and checks the tool itself: docs/crash_states.md.
+# Needs Linux, root and FUSE; the sample succeeds without them. ARGS: more flags, such as "-seed 2".
+.PHONY: crash crash-sample
+crash: build
+	$(GO) run ./interop/crash $(ARGS) run
+	$(GO) run ./interop/crash $(ARGS) places
+	$(GO) run ./interop/crash $(ARGS) prove
+
+crash-sample: build
+	$(GO) run ./interop/crash -skip-without-fuse -mixtures 1 -again 0 run first-start journal roll offsets format
+
 # Attacks clusters with generated requests for ATTACK: simulated ones, then real processes, of which it
 # prints the most expensive requests. Then the same for the second act: a tenant that stores its worst
 # data and leaves. ACTS=2 runs only that. ARGS: more flags, such as "-seed 100 -role tenant".

@@ -70,6 +70,9 @@ func (n *node) perform(ctx context.Context, op *Op) syscall.Errno {
 	if op.Kind == Rename || op.Kind == Link {
 		op.NewPath = n.state.entryPath(op.To)
 	}
+	if caller, ok := fuse.FromContext(ctx); ok {
+		op.Thread = caller.Pid
+	}
 	err := n.disk.injectedError(*op, ctx.Done())
 	if n.disk.state != n.state { // the power was cut meanwhile
 		return syscall.EIO

@@ -62,6 +62,7 @@ type Op struct {
 	Offset   int64       // of Write; the new size for Truncate
 	Data     []byte      // of Write; the target of a symbolic link
 	Failed   bool        // a Sync that has lost its data
+	Thread   uint32      // the id of the caller
 	Time     time.Time
 	Note     any
 

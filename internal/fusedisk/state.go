@@ -126,6 +126,17 @@ func (s *State) syncDir(dir Inode) {
 	s.pendingNames = left
 }
 
+// Unsynced returns the number of operations that a power cut may undo, without the writes to removed files.
+func (s *State) Unsynced() int {
+	count := len(s.pendingNames)
+	for _, n := range s.inodes {
+		if n.links > 0 {
+			count += len(n.pending)
+		}
+	}
+	return count
+}
+
 // Clone returns an independent copy.
 func (s *State) Clone() *State {
 	clone := &State{inodes: map[Inode]*inode{}, lastInode: s.lastInode, pendingNames: slices.Clone(s.pendingNames)}
