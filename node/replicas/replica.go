@@ -128,12 +128,15 @@ func (r *Replica) append(v *record.Validated, acks int16) (partition.AppendInfo,
 	if int64(len(v.Batch)) > r.topic.config.SegmentBytes {
 		return partition.AppendInfo{}, kerr.RecordListTooLarge // larger than a segment
 	}
-	segments := r.openSegments()
+	log, segments := r.log, 1
+	if log != nil {
+		segments = max(segments, log.SegmentCount())
+	}
 	a, err := r.partition.Append(r.s.Now, v, acks, r.s.Out)
 	if err == nil {
 		r.scheduleSync()
 	}
-	if r.openSegments() > max(segments, 1) { // a tenant can set segment.ms=1
+	if log != nil && log.SegmentCount() > segments { // a tenant can set segment.ms=1
 		r.s.ChargeFuture(segmentTime)
 	}
 	return a, err
@@ -141,14 +144,6 @@ func (r *Replica) append(v *record.Validated, acks int16) (partition.AppendInfo,
 
 // segmentTime is the estimated time to create, sync and delete the files of a segment.
 const segmentTime = 2 * time.Millisecond
-
-// openSegments returns the number of segments, or 0 if the log is not open.
-func (r *Replica) openSegments() int {
-	if r.log == nil {
-		return 0
-	}
-	return r.log.SegmentCount()
-}
 
 // scheduleSync lets the log be synced at the end of the batch of events.
 func (r *Replica) scheduleSync() {

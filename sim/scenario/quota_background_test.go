@@ -92,7 +92,7 @@ func TestLoadsFromTheStoreCountAsRequestTime(t *testing.T) {
 	})
 }
 
-func TestWhatARequestStoresCountsAsRequestTime(t *testing.T) {
+func TestStoredStateCountsAsRequestTime(t *testing.T) {
 	group := strings.Repeat("g", 32_000)
 	for name, prepare := range map[string]func(*rackCluster) (store func(i int)){
 		"offsets": func(c *rackCluster) func(int) {
