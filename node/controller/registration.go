@@ -90,7 +90,7 @@ func (r *registration) send(req kmsg.Request, done func(kmsg.Response, error)) {
 
 // register registers the broker, and repeats it until it succeeds.
 func (r *registration) register() {
-	if r.node.HasStopped() {
+	if r.node.HasStopped() || r.epoch == shutDown {
 		return
 	}
 	if !r.isAllowed {
@@ -99,6 +99,9 @@ func (r *registration) register() {
 	}
 	r.epoch, r.mustRegister = notRegistered, false
 	r.send(r.registrationRequest(), func(resp kmsg.Response, err error) {
+		if r.epoch == shutDown {
+			return
+		}
 		if err == nil {
 			r.epoch, r.loggedError = resp.(*kmsg.BrokerRegistrationResponse).BrokerEpoch, nil
 			if r.dirs.Mark.HasOutdatedDirs() {
@@ -313,6 +316,9 @@ func (r *registration) checkInService(wasReady bool) error {
 // shutdown starts a controlled shutdown. It calls done when other brokers lead all partitions of this one, or after
 // shutdownTimeout; at once if there is nothing to hand over.
 func (r *registration) shutdown(done func()) {
+	if r.epoch < 0 { // it must not join an ISR later: it would not renew the storage mark any more
+		r.epoch = shutDown
+	}
 	if r.epoch < 0 || r.isOnlyBroker() {
 		done()
 		return
