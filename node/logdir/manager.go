@@ -88,9 +88,13 @@ func (m *Manager) Open(t *env.Task, newClusterID func() string) (*Startup, error
 // stopped.
 func (m *Manager) Load(startup *Startup, then func()) {
 	reviewMoves(m.node, startup, m.Deleted)
+	finish := func() {
+		dropObsoleteMoves(m.node, startup, m.Deleted)
+		then()
+	}
 	setAsideCopies(m.node, startup, func() {
 		m.Journals.read(startup, func() {
-			m.readManifests(startup, func() { m.Deleted.renameMissed(startup, then) })
+			m.readManifests(startup, func() { m.Deleted.renameMissed(startup, finish) })
 		})
 	})
 }

@@ -67,6 +67,17 @@ func reviewMoves(node *local.Node, startup *Startup, deleted *DeletedDirs) {
 	}
 }
 
+// dropObsoleteMoves removes the work directories of replicas that were deleted since reviewMoves. No shard would.
+func dropObsoleteMoves(node *local.Node, startup *Startup, deleted *DeletedDirs) {
+	for _, m := range startup.foundMoves {
+		_, p := partitionIn(node.Image, m.Name)
+		if startup.Moves[m.Name].WorkDir == m.WorkDir && (p == nil || !slices.Contains(p.Replicas, node.ID())) {
+			delete(startup.Moves, m.Name)
+			deleted.Keep(DeletedDir{LogDir: m.To.Path, Path: m.WorkDir})
+		}
+	}
+}
+
 // takeDuplicate returns the log directory with the unassigned one of the two copies that a move has left, and removes
 // them from DuplicateDirs. It returns nil if there are no such copies.
 func (s *Startup) takeDuplicate(m Move, assigned *Dir) (unused *Dir) {

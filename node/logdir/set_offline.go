@@ -134,7 +134,8 @@ func (s *Set) awaitsDir() bool {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
 			id, isKnown := p.DirOf(b.ID)
-			if isKnown && !s.isOnline(id) && (slices.Contains(p.ISR, b.ID) || slices.Contains(p.ELR, b.ID)) {
+			mayBeThere := (isKnown && !s.isOnline(id)) || (!isKnown && len(s.offline) > 0) // unknown after a restore
+			if mayBeThere && (slices.Contains(p.ISR, b.ID) || slices.Contains(p.ELR, b.ID)) {
 				return true
 			}
 		}
