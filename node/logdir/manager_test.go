@@ -22,7 +22,7 @@ func TestAnOfflineDirectoryMayHaveAReplicaWhoseDirectoryIsUnknown(t *testing.T) 
 	node, _ := nodetest.NewNode(t)
 	addReplica(node, env.UUID{})
 	s := &Set{node: node, offline: map[string]bool{}}
-	for i, path := range []string{"a", "b", "c"} {
+	for i, path := range []string{"a", "b"} {
 		s.dirs = append(s.dirs, &Dir{Path: path, ID: env.UUID{2, byte(i)}})
 	}
 	if s.awaitsDir() {

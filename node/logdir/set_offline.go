@@ -124,7 +124,7 @@ func (s *Set) isOnline(id env.UUID) bool {
 // replicas is in ISR or ELR, or the active controller does not know yet that the directory is not online.
 func (s *Set) awaitsDir() bool {
 	b := s.node.Broker()
-	if b == nil || len(s.dirs)+len(b.LogDirs)+len(b.MissingDirs) <= 2 {
+	if b == nil || (len(s.dirs) == 1 && len(b.LogDirs)+len(b.MissingDirs) <= 1) {
 		return false
 	}
 	if slices.ContainsFunc(b.LogDirs, func(id env.UUID) bool { return !s.isOnline(id) }) {
