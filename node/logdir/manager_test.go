@@ -18,7 +18,7 @@ func addReplica(node *local.Node, dir env.UUID) {
 		&meta.PartitionRecord{TopicID: topic, Replicas: only, ISR: only, Leader: -1, Directories: []env.UUID{dir}})
 }
 
-func TestAnOfflineDirectoryMayHaveAReplicaWhoseDirectoryIsUnknown(t *testing.T) {
+func TestAnOfflineDirectoryMayHaveAnUnassignedReplica(t *testing.T) {
 	node, _ := nodetest.NewNode(t)
 	addReplica(node, env.UUID{})
 	s := &Set{node: node, offline: map[string]bool{}}
