@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 )
 
@@ -23,14 +23,20 @@ type program struct {
 	isTest bool
 }
 
-// build builds a program with a patch, which may be empty, and returns the path of the binary. It creates its
+// changes is a patch, or mutants behind switches.
+type changes interface {
+	// apply returns the changed content of files, by their absolute paths.
+	apply() (map[string]string, error)
+}
+
+// build builds a program with changes, which may be empty, and returns the path of the binary. It creates its
 // files in dir, and shares compiled packages with all builds that have the same cacheDir.
-func (p program) build(ctx context.Context, changes patch, dir, cacheDir string) (string, error) {
+func (p program) build(ctx context.Context, edits changes, dir, cacheDir string) (string, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return "", err
 	}
-	overlay, err := writeOverlay(changes, dir)
+	overlay, err := writeOverlay(edits, dir)
 	if err != nil {
 		return "", err
 	}
@@ -53,16 +59,21 @@ func (p program) build(ctx context.Context, changes patch, dir, cacheDir string)
 	return binary, nil
 }
 
-// writeOverlay writes the files that a patch and noAssertions change to dir. It returns the file for go -overlay.
-func writeOverlay(changes patch, dir string) (string, error) {
+// writeOverlay writes the changed files to dir, with those of noAssertions. It returns the file for go -overlay.
+func writeOverlay(edits changes, dir string) (string, error) {
 	common, _, err := readPatch(noAssertions)
 	if err != nil {
 		return "", err
 	}
-	files, err := slices.Concat(common, changes).apply()
+	files, err := common.apply()
 	if err != nil {
 		return "", err
 	}
+	edited, err := edits.apply()
+	if err != nil {
+		return "", err
+	}
+	maps.Copy(files, edited)
 	copies := map[string]string{}
 	for name, text := range files {
 		copies[name] = filepath.Join(dir, fmt.Sprintf("%d_%s", len(copies), filepath.Base(name)))

@@ -148,7 +148,7 @@ func (t *trials) buildClean(ctx context.Context, p program) (binary string, err 
 		if err != nil {
 			return "", err
 		}
-		return p.build(ctx, nil, dir, t.dir)
+		return p.build(ctx, patch{}, dir, t.dir)
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"odradek/faults"
+	"odradek/mutants/switches"
 	"odradek/sim"
 	"odradek/sim/campaign"
 	"odradek/sim/invariant"
@@ -27,21 +28,31 @@ type failure struct {
 
 // options holds the flags.
 type options struct {
-	run    sim.RunOptions
-	first  []uint64 // seeds that are run before the others
-	seeds  uint64
-	guided bool
-	rule   string // other failures are ignored; "": none is
+	run     sim.RunOptions
+	first   []uint64 // seeds that are run before the others
+	seeds   uint64
+	guided  bool
+	reports bool
+	rule    string // other failures are ignored; "": none is
 }
 
 func main() {
 	debug.SetGCPercent(1000)
 	debug.SetMemoryLimit(512 << 20)
-	if f := parseFlags().findFailure(); f != nil {
-		if err := json.NewEncoder(os.Stdout).Encode(f); err != nil {
-			fmt.Fprintln(os.Stderr, "seeds:", err)
-			os.Exit(1)
+	o := parseFlags()
+	if o.reports {
+		for _, seed := range o.first {
+			printJSON(reportOf(sim.Run(seed, o.run)))
 		}
+	} else if f := o.findFailure(); f != nil {
+		printJSON(f)
+	}
+}
+
+func printJSON(value any) {
+	if err := json.NewEncoder(os.Stdout).Encode(value); err != nil {
+		fmt.Fprintln(os.Stderr, "seeds:", err)
+		os.Exit(1)
 	}
 }
 
@@ -55,6 +66,13 @@ func parseFlags() *options {
 		}
 		seed, err := strconv.ParseUint(text, 10, 64)
 		o.first = append(o.first, seed)
+		return err
+	})
+
+	flag.BoolVar(&o.reports, "report", false, "describe the run of -seed, also if it passes")
+	flag.Func("on", "turn on the mutant with this number", func(text string) error {
+		number, err := strconv.ParseUint(text, 10, 64)
+		switches.IsOn[number%switches.Limit] = true
 		return err
 	})
 
