@@ -8,6 +8,7 @@ import (
 	"go/token"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -65,9 +66,17 @@ func (p patch) apply() (map[string]string, error) {
 // the export data of a package contains them (see compile_cache.go): removed lines become empty, and added code
 // is put at the start of an existing line.
 func applyHunks(text string, hunks []*gitdiff.TextFragment) (string, error) {
-	original := strings.SplitAfter(text, "\n")
-	lines, added := slices.Clone(original), make([]string, len(original))
+	lines := strings.SplitAfter(text, "\n")
+	added := make([]string, len(lines))
+	var original []string
+	var indexOf []int // in lines, of each line of original
+	for i, line := range lines {
+		if !probeLine.MatchString(line) {
+			original, indexOf = append(original, line), append(indexOf, i)
+		}
+	}
 	for _, h := range hunks {
+		h = withoutProbes(h)
 		at, err := locate(h, original)
 		if err != nil {
 			return "", fmt.Errorf("the hunk at line %d %w", h.OldPosition, err)
@@ -75,10 +84,10 @@ func applyHunks(text string, hunks []*gitdiff.TextFragment) (string, error) {
 		for _, l := range h.Lines {
 			switch l.Op {
 			case gitdiff.OpAdd:
-				added[at] += l.Line
+				added[indexOf[at]] += l.Line
 				continue
 			case gitdiff.OpDelete:
-				lines[at] = "\n"
+				lines[indexOf[at]] = "\n"
 			}
 			at++
 		}
@@ -89,6 +98,26 @@ func applyHunks(text string, hunks []*gitdiff.TextFragment) (string, error) {
 		}
 	}
 	return strings.Join(lines, ""), nil
+}
+
+// probeLine matches the lines of a probe (node/probe) and of its import. Patches neither see nor change them, so that a
+// new probe breaks no patch.
+var probeLine = regexp.MustCompile(`^\s*(probe\.(When|Reach)\(|"odradek/node/probe"|"\w+: [^"%]+"\)\s*$)`)
+
+// withoutProbes returns a hunk without the lines of probes.
+func withoutProbes(h *gitdiff.TextFragment) *gitdiff.TextFragment {
+	lines := slices.DeleteFunc(
+		slices.Clone(h.Lines),
+		func(l gitdiff.Line) bool { return probeLine.MatchString(l.Line) },
+	)
+	isChange := func(l gitdiff.Line) bool { return l.Op != gitdiff.OpContext }
+	reversed := slices.Clone(lines)
+	slices.Reverse(reversed)
+	return &gitdiff.TextFragment{
+		OldPosition: h.OldPosition, Lines: lines,
+		LeadingContext:  int64(slices.IndexFunc(lines, isChange)),
+		TrailingContext: int64(slices.IndexFunc(reversed, isChange)),
+	}
 }
 
 // locate returns the index of the line at which a hunk begins. It ignores the hunk's line numbers and the amount of

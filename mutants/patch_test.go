@@ -31,6 +31,9 @@ func TestAHunkIsLocatedByItsContent(t *testing.T) {
 		"moved and indented":  {"z()|a()|\tb()|\tc()|d()|e()|", "z()|a()|\tb()||" + added + "d()|e()|"},
 		"other outer context": {"b()|c()|d()|z()|", "b()||" + added + "d()|z()|"},
 		"best context":        {"b()|c()|d()|a()|b()|c()|d()|e()|", "b()|c()|d()|a()|b()||" + added + "d()|e()|"},
+		"a new probe": {
+			"b()|probe.Reach(p)|c()|d()|", "b()|probe.Reach(p)||" + added + "d()|",
+		},
 		"other inner context": {"a()|z()|c()|d()|e()|", "the hunk at line 1 matches nowhere"},
 		"other removed line":  {"a()|b()|z()|d()|e()|", "the hunk at line 1 matches nowhere"},
 		"ambiguous":           {"b()|c()|d()|b()|c()|d()|", "the hunk at line 1 matches in 2 places"},

@@ -10,6 +10,7 @@ import (
 	"odradek/checker"
 	"odradek/faults"
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/sim/campaign"
 	"odradek/sim/exemption"
 	"odradek/sim/workload/driver"
@@ -52,7 +53,9 @@ func Run(seed uint64, o RunOptions) Verdict {
 	defer w.Close()
 	r.w, r.clients = w, driver.NewDriver(w, k.Workload, k.Conditions(), plan)
 	defer func() { r.clients.Close() }()
-	v := Verdict{Seed: seed, Params: k, Plan: plan}
+	v := Verdict{Seed: seed, Params: k, Plan: plan, Probes: map[string]int{}}
+	probe.Observe(func(name string) { v.Probes[name]++ })
+	defer probe.Observe(nil)
 	r.budget = campaign.NewLossBudget(w, k, r.clients)
 	w.OnFault = func(f faults.Fault) {
 		v.Faults++

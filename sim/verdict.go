@@ -51,6 +51,7 @@ type Verdict struct {
 	FoundInside   bool          // found by the Inspector, not by clients
 	Exemptions    exemption.Set // that have applied
 	Coverage      map[string]int
+	Probes        map[string]int // how often each probe of the node was reached, by its name
 }
 
 // IsFailure reports whether the run shows an error. Beyond the loss budget a loss of data is none.

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/machine"
+	"odradek/node/probe"
 	"odradek/node/record"
 )
 
@@ -76,6 +77,9 @@ func (r *Runtime) End(reason *kerr.Error) {
 	if r.scope.HasEnded() {
 		return
 	}
+	probe.When(len(r.queue) > 0, "coordinator: a coordinator ends while batches wait to be appended")
+	probe.When(r.isContinuing, "coordinator: a coordinator ends between two slices of its work")
+	probe.When(!r.active && r.loadedEnd > 0, "coordinator: a coordinator ends while it loads")
 	r.active = false
 	r.scope.End()
 	r.m.Timers.Cancel(r)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/node/record"
 )
 
@@ -45,6 +46,7 @@ func (d loadWaiter) Done(err error) {
 // loaded is called when the log is replayed, or could not be from an offset on.
 func (r *Runtime) loaded(offset int64, err error) {
 	if err != nil {
+		probe.Reach("coordinator: a coordinator cannot read its log")
 		r.host.LoadFailed(offset, err)
 		r.fail(err)
 		return

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"odradek/node/probe"
 )
 
 // leaveConsumerGroup processes a heartbeat with which a member leaves. With
@@ -44,6 +46,7 @@ func (g *consumerGroup) findMember(id string, instance *string) (*consumerMember
 // may commit offsets for them whatever its epoch is.
 func (g *consumerGroup) leaveTemporarily(m *consumerMember) *responseError {
 	next := m.current
+	probe.When(len(next.revoking) > 0, "group: a static member leaves while it revokes partitions")
 	next.epoch, next.revoking, next.assigned = staticLeaveEpoch, nil, slices.Clone(next.assigned)
 	for i := range next.assigned {
 		next.assigned[i].epoch = 0
@@ -84,6 +87,7 @@ func (g *consumerGroup) removeMembers(ids []string, reason string) *responseErro
 	}
 	ids = sortedUnique(ids)
 	if g.canDowngrade(ids, 0) {
+		probe.Reach("group: the last member of the consumer protocol leaves a group with classic members")
 		err := g.downgrade(ids)
 		if err == nil || g.c.mayFitLater() {
 			return err

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"odradek/node/probe"
 )
 
 // offsetExpiryTimer deletes expired offsets, every offsets.retention.check.interval.ms.
@@ -27,6 +29,7 @@ func (offsetExpiryTimer) fire(c *Coordinator) {
 			c.out.logf(id, "%d of %d committed offsets have expired. Cause: offsets.retention.minutes", expired, before)
 		}
 		if !isDone {
+			probe.Reach("group: expired offsets need more than one batch")
 			again = nextBatchDelay
 			break
 		}
@@ -39,6 +42,7 @@ func (offsetExpiryTimer) fire(c *Coordinator) {
 // if the batch is full and there is more to delete.
 func (c *Coordinator) expireOffsets(id string) (all bool) {
 	g := c.groups[id]
+	probe.When(c.offsets.hasPending(id) && g.isAutoDeletable(), "group: only a transaction keeps a group from expiring")
 	for p, o := range c.offsets.all(id) {
 		if !c.isExpired(g, p.topic, o) || c.offsets.isPending(id, p) {
 			continue

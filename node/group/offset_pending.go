@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"odradek/node/probe"
 	"odradek/node/record"
 )
 
@@ -82,6 +83,7 @@ func (o *offsetStore) removePendingOf(producer int64, at groupPartition) {
 // removePending removes the pending offsets of all producers for a partition.
 func (o *offsetStore) removePending(group string, p topicPartition) {
 	for _, producer := range slices.Clone(o.pending.producers[group][p]) {
+		probe.Reach("group: an offset is deleted while a transaction commits it")
 		o.removePendingOf(producer, groupPartition{group, p})
 	}
 }
@@ -133,6 +135,7 @@ func (c *Coordinator) ReplayMarker(m Marker) {
 	ended := maps.Clone(c.offsets.pending.offsets[m.Producer.ID])
 	for _, at := range slices.SortedFunc(maps.Keys(ended), groupPartition.compare) {
 		c.offsets.removePendingOf(m.Producer.ID, at)
+		probe.When(c.offsets.isPending(at.group, at.topicPartition), "group: two transactions commit the same offset")
 		committed, found := c.offsets.get(at.group, at.topicPartition)
 		if m.Type == record.Commit && (!found || committed.position < ended[at].position) {
 			c.ensureGroup(at.group)

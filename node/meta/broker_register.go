@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 )
 
 // RegisterBroker decides on the registration of a broker process (API key 62, v0 to v4;
@@ -35,6 +36,7 @@ func (c *Controller) RegisterBroker(
 	if err := c.checkRegistration(req); err != nil {
 		return registrationError(req, err)
 	}
+	probe.When(isRetry && !old.Fenced, "meta: a broker in service registers again")
 	reg := newRegisterRecord(req, epoch)
 	reg.Fenced = true
 	untrustedDirs := c.untrustedDirsOf(req)
@@ -75,6 +77,7 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 	}
 	reg.MissingDirs = c.image.missingDirs(reg, old)
 	d := c.draft()
+	probe.When(old != nil && len(old.CordonedLogDirs) > 0, "meta: a cordoned broker registers")
 	d.addBrokerRecord(reg)
 	restarted := old == nil || old.Epoch != reg.BrokerEpoch
 	d.updatePartitionsOf([]int32{reg.BrokerID}, func(t *Topic, p *Partition, next *partitionState) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 )
 
 // electionMode is the way in which a leader is chosen when a partition changes.
@@ -27,11 +28,13 @@ func (d *draft) elect(t *Topic, p *Partition, next *partitionState) {
 		leader = d.uncleanLeader(t, p, next)
 		next.electedUncleanly = leader != NoLeader
 	}
+	probe.When(next.electedUncleanly && len(p.Adding) > 0, "meta: an unclean election happens during a reassignment")
 	next.leader = leader
 	switch {
 	case next.electedUncleanly:
 		next.isr, next.elr, next.recoveryState = []int32{leader}, nil, recovering
 	case leader != NoLeader && !slices.Contains(next.isr, leader):
+		probe.When(len(p.Adding) > 0, "meta: a member of the ELR is elected during a reassignment")
 		next.isr, next.elr = []int32{leader}, difference(next.elr, []int32{leader})
 		d.clearELRIfISRSuffices(t, next)
 	}

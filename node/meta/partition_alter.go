@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 )
 
 // AlterPartition decides on the ISR that a leader proposes (API key 56, v2 and v3; KIP-497,
@@ -70,6 +71,7 @@ func (d *draft) alterPartition(
 	}
 	p = d.partition(t, p)
 	if p.Leader != leader {
+		probe.Reach("meta: a change of the ISR completes a reassignment that removes the leader")
 		to.ErrorCode = kerr.NewLeaderElected.Code
 		return to
 	}
@@ -126,12 +128,14 @@ func (d *draft) checkAlterPartition(
 	case leader != p.Leader:
 		return nil, kerr.InvalidRequest
 	case want.PartitionEpoch < p.PartitionEpoch:
+		probe.When(len(isr) > len(p.ISR), "meta: a join arrives after another change of the partition")
 		return nil, kerr.InvalidUpdateVersion
 	case !isValidISR(p, brokerIDs(isr), want.LeaderRecoveryState):
 		return nil, kerr.InvalidRequest
 	case slices.ContainsFunc(isr, func(m isrMember) bool { return !d.isEligibleForISR(p, m) }):
 		return nil, kerr.IneligibleReplica
 	case d.addsFullReplica(t, p, brokerIDs(isr)):
+		probe.Reach("meta: a replica asks to join the ISR while its disk is full")
 		return nil, kerr.IneligibleReplica
 	}
 	return p, nil

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 )
 
 // recordStorageLoss records that a restarted broker has lost the storage of its replica, if
@@ -18,6 +19,7 @@ func (s *partitionState) recordStorageLoss(reg *RegisterBrokerRecord, old *Broke
 	if s.hasKeptStorage(reg, old, untrustedDirs) {
 		return
 	}
+	probe.When(slices.Contains(s.elr, reg.BrokerID), "meta: a member of the ELR returns without its storage")
 	s.lostReplicas = append(s.lostReplicas, reg.BrokerID)
 	at := slices.Index(s.replicas, reg.BrokerID)
 	if at < len(s.dirs) && !isUnknownDir(s.dirs[at]) && !slices.Contains(reg.LogDirs, s.dirs[at]) {
@@ -95,6 +97,7 @@ func (c *Controller) findReplica(
 func (c *Controller) removeLostReplica(t *Topic, p *Partition, broker int32) []Record {
 	d := c.draft()
 	next := stateOf(p)
+	probe.When(p.Leader == broker, "meta: a leader is removed because it has lost records")
 	next.lostReplicas, next.newLeaderEpoch = []int32{broker}, true
 	d.changeWithAvailableISR(t, p, next)
 	return d.records

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/node/record"
 )
 
@@ -146,6 +147,7 @@ func (f *Follower) HandleResponse(now env.Time, x Fetch, r Response, out *env.Ou
 	case r.Diverged:
 		return f.truncateToDivergence(now, &r, out)
 	case f.missesPurged(&r):
+		probe.Reach("partition: a follower has missed tombstones or markers that the leader has removed")
 		return f.copyAgain(now,
 			"the leader has removed expired tombstones or transaction markers that were not fetched yet", out)
 	case f.overlapsLeaderStart(&r):

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/node/storage/producers"
 )
 
@@ -68,6 +69,7 @@ func (f *Follower) truncate(now env.Time, to int64, fully bool, snapshot []byte,
 		return
 	}
 	if to < high || (fully && f.local.log.End() < high) {
+		probe.Reach("partition: committed records are truncated after an unclean election")
 		f.committedTruncations++
 		out.Logf(env.Error, "%s: the log is truncated at offset %d, below the high watermark %d, "+
 			"because leader %d of epoch %d has no more records. The committed records after it are lost",
@@ -80,11 +82,15 @@ func (f *Follower) truncate(now env.Time, to int64, fully bool, snapshot []byte,
 func (f *Follower) startTruncation(now env.Time, to int64, fully bool, snapshot []byte, out *env.Outbox) {
 	f.assertTruncatable(to)
 	f.local.observer.Truncates(to, fully)
+	probe.When(!fully && f.local.state.IsElectable(f.local.nodeID),
+		"partition: a replica that may be elected truncates")
+	probe.When(fully && len(snapshot) > 0, "partition: a follower begins again with the leader's producers")
 	f.copiedPurgeID = 0
 	f.generation++
 	f.local.truncating, f.leaderHighWatermark = true, -1
 	f.watchers.notifyAll()
 	done := func(now env.Time, err error, _ *env.Outbox) { // if it failed, the next fetch repeats it
+		probe.When(err != nil, "partition: a truncation fails")
 		f.local.truncating = false
 		if fully || f.local.highWatermark > f.local.log.End() {
 			// With a full disk the records may be deleted although the start has not moved. After an unclean election

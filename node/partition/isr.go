@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 )
 
 // isrChange is a proposed change of the ISR that is not decided yet. There is at most one:
@@ -70,6 +71,7 @@ func (l *Leader) proposeISR(isr []int32, joining int32) {
 	proposal := Proposal{LeaderEpoch: s.LeaderEpoch, PartitionEpoch: s.PartitionEpoch, ISR: l.members(isr)}
 	l.assertProposal(proposal.IDs())
 	l.local.observer.Proposes(joining)
+	probe.When(len(isr) < s.MinISR && joining < 0, "partition: a leader shrinks its ISR below min.insync.replicas")
 	l.pending = &isrChange{proposal: proposal, joining: joining}
 	l.sendProposal(l.pending)
 }
@@ -118,8 +120,10 @@ func (l *Leader) HandleProposalResponse(now env.Time, a Proposal, err error) {
 	switch {
 	case err == nil, err == kerr.NewLeaderElected: // accepted; with the latter another replica leads now
 	case !isRefusal(err):
+		probe.When(c.joining >= 0, "partition: the result of a join is not known")
 		c.inFlight, c.uncertain = false, true
 	case c.uncertain:
+		probe.When(c.joining >= 0, "partition: a join is refused while an earlier attempt may be carried out")
 		c.inFlight, c.proposal.ISR = false, l.members(l.local.state.ISR)
 	default:
 		l.pending = nil

@@ -1,9 +1,12 @@
 package partition
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 )
 
 // FollowerFetchRequest is what a follower's Fetch request says about it.
@@ -54,6 +57,7 @@ func (l *Leader) HandleFetch(now env.Time, x FollowerFetchRequest) (FollowerFetc
 		return v, err
 	}
 	if l.cannotCompare(f, &x) {
+		probe.Reach("partition: a follower's log ends at the leader's start, in a deleted epoch")
 		return l.outOfRange(-1)
 	}
 	l.local.log.SetReplicated()
@@ -101,6 +105,8 @@ func (l *Leader) checkFollowerFetch(x *FollowerFetchRequest) (*progress, error) 
 	}
 	epoch, _ := l.local.state.BrokerStatus(x.Replica)
 	if x.BrokerEpoch >= 0 && x.BrokerEpoch < epoch { // sent before the broker restarted
+		probe.When(!slices.Contains(l.local.state.ISR, x.Replica),
+			"partition: a replica asks to join the ISR after its broker has registered again")
 		return nil, kerr.NotLeaderForPartition
 	}
 	return f, nil
@@ -124,6 +130,7 @@ func (l *Leader) compareLogs(offset int64, lastEpoch int32) (FollowerFetchResult
 			return l.outOfRange(offset)
 		}
 		if epoch < lastEpoch || end < offset {
+			probe.When(epoch < lastEpoch, "partition: a follower has a leader epoch that the leader lacks")
 			v.Diverged, v.Epoch, v.End = true, epoch, end
 			return v, nil
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
 )
@@ -148,6 +149,9 @@ func (p *Partition) Apply(now env.Time, s State, out *env.Outbox) {
 	old := p.local.state
 	moved := s.Leader != old.Leader || s.LeaderEpoch != old.LeaderEpoch
 	p.local.state = s
+	probe.When(p.local.truncating && s.Leader == p.local.nodeID, "partition: a replica is elected while it truncates")
+	probe.When(moved && p.leader.pending != nil, "partition: a leader epoch ends while a change of the ISR is pending")
+	probe.When(p.local.loss.IsPending() && s.Leader == p.local.nodeID, "partition: a replica with a loss is the leader")
 	p.local.observer.Applied()
 	p.local.needsNewEpoch = p.local.needsNewEpoch && !moved
 	p.local.releaseLoss()
@@ -189,6 +193,8 @@ func (p *Partition) LogAdvanced(now env.Time, out *env.Outbox) {
 // LogFailed is called, after Attach, when a write or sync failed. Waiters get an error, because their
 // records are truncated or the log has stopped.
 func (p *Partition) LogFailed(_ env.Time, err error, _ *env.Outbox) {
+	probe.When(p.Leads() && p.leader.pending != nil,
+		"partition: a leader's write fails while a change of the ISR is pending")
 	if p.local.log.StopError() != nil {
 		p.local.failure = err
 	}

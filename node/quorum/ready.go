@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 )
 
 // processReady carries out what raft asks for, one raft.Ready after the other:
@@ -76,6 +77,8 @@ func (q *Quorum) prepareReady(t *env.Task, rd *raft.Ready, p voterState) error {
 	if err := q.saveState(t, p); err != nil || !hasSnapshot {
 		return err
 	}
+	probe.When(len(rd.Entries) > 0, "quorum: a voter gets a snapshot together with entries")
+	probe.Reach("quorum: a voter installs a snapshot")
 	c, err := checkpointOf(rd.Snapshot)
 	if err != nil {
 		return err
@@ -107,6 +110,7 @@ func (q *Quorum) writeState(t *env.Task, p voterState, observes bool) error {
 // truncate removes the entry with this index and all later ones from the log. They are never
 // committed ones.
 func (q *Quorum) truncate(t *env.Task, index uint64) error {
+	probe.Reach("quorum: a voter truncates its log")
 	to := q.log.entries.offsetAfter(index - 1)
 	if to < q.applied.highWatermark || index <= q.applied.index {
 		panic(fmt.Sprintf("quorum: the log is to be cut at %d, below its commit point %d", to, q.applied.highWatermark))

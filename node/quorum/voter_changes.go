@@ -7,6 +7,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 )
 
 // AddVoter proposes to add a voter. It should be running, and may be empty. An old voter with the
@@ -70,6 +71,7 @@ func (q *Quorum) proposeVoters(now env.Time, voters []Voter, out *env.Outbox) er
 		return err
 	}
 	if q.applied.highWatermark < q.leader.voterChangeEnd {
+		probe.Reach("quorum: a change of the voters is requested during another one")
 		return fmt.Errorf("%w: another change of voters is in progress", ErrBusy)
 	}
 	batch := controlBatch(q.leader.nextPosition(), controlRecord(kraftVoters, now.Wall, encodeVoters(voters)))
@@ -81,6 +83,7 @@ func (q *Quorum) proposeVoters(now env.Time, voters []Voter, out *env.Outbox) er
 	end, err := q.propose(now, batch, func() error { return q.rawNode.ProposeConfChange(c) }, out)
 	if err == nil {
 		q.leader.voterChangeEnd, q.leader.isLeaving = end, !containsVoter(voters, q.options.Self)
+		probe.When(q.leader.isLeaving, "quorum: a leader removes itself")
 	}
 	return err
 }

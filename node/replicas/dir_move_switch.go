@@ -12,6 +12,7 @@ import (
 	"odradek/node/logdir"
 	"odradek/node/machine"
 	"odradek/node/message"
+	"odradek/node/probe"
 	"odradek/node/storage"
 	"odradek/node/storage/manifest"
 )
@@ -36,6 +37,7 @@ func (m *dirMove) Fired() {
 		return
 	}
 	waiting := r.loadWaiters
+	probe.When(len(waiting) > 1, "replicas: requests time out while a replica changes its directory")
 	r.moving.isOverdue, r.loadWaiters = true, []func(){func() {}}
 	for _, refuse := range waiting {
 		refuse()
@@ -127,6 +129,7 @@ func (m *dirMove) commit() error {
 		err = m.assign(m.To)
 	}
 	if err == nil && m.mover.dirs.isUnusable(m.To) {
+		probe.Reach("replicas: the target of a move fails after the controller has assigned it")
 		err = cmp.Or(m.assign(m.r.files.dir), m.checkTarget())
 	}
 	if errors.Is(err, env.ErrCancelled) {
@@ -172,6 +175,7 @@ func (m *dirMove) resolveInterrupted() error {
 		return (s.shard.isRegistered() || r.state.isRemoved()) && !isInJournal && !s.journals.oldHave(&r.files)
 	})
 	if err == nil && !r.state.isRemoved() && s.dirs.isAssigned(r.key, m.Unused) {
+		probe.Reach("replicas: a restart finds a move that the controller has recorded")
 		err = m.enterManifest(m.Unused) // the metadata count even if this fails
 	}
 	if errors.Is(err, env.ErrCancelled) {

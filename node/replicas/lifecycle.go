@@ -1,6 +1,9 @@
 package replicas
 
-import "odradek/node/assert"
+import (
+	"odradek/node/assert"
+	"odradek/node/probe"
+)
 
 // lifecycle is the state of a replica:
 //
@@ -85,6 +88,19 @@ func (r *Replica) transition(e lifecycleEvent) {
 	if !isPossible {
 		assert.Failf("%s is %s in state %d", r.files.name, e, r.state)
 	}
+	probe.When(e == eventRemoved && r.jobs.has(jobOpen|jobClose),
+		"replicas: a replica is removed while its log opens or closes")
+	probe.When(e == eventRemoved && r.jobs.has(jobReplayJournal),
+		"replicas: a replica is removed while its journal is replayed")
+	probe.When(e == eventRemoved && r.jobs.has(jobSwitchDir),
+		"replicas: a replica is removed while it changes its directory")
+	probe.When(e == eventRemoved && r.jobs.has(jobRepair), "replicas: a replica is removed during a repair")
+	probe.When(e == eventRemoved && r.jobs.has(jobTiering),
+		"replicas: a replica is removed during work in the object store")
+	probe.When(e == eventRemoved && r.activeReads > 0, "replicas: a replica is removed while its log is read")
+	probe.When(e == eventFailed && r.jobs.has(jobSwitchDir), "replicas: a replica fails while it changes its directory")
+	probe.When(e == eventFailed && r.jobs.has(jobTiering), "replicas: a replica fails during work in the object store")
+	probe.When(e == eventOpened && r.state.isFailed(), "replicas: a log opens after its directory has gone offline")
 	r.state = next
 	if !next.isInService() {
 		r.producers.shrink(r.s.Limits, 0)

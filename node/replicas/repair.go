@@ -13,6 +13,7 @@ import (
 	"odradek/node/env"
 	"odradek/node/machine"
 	"odradek/node/partition"
+	"odradek/node/probe"
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/loss"
@@ -95,6 +96,8 @@ func (x *repairer) startRepair(r *Replica, where record.Range) {
 		lostFrom: -1,
 		source:   sources[r.repairing.failures%len(sources)],
 	}
+	probe.When(r.partition.State().Leader == x.shard.nodeID(), "replicas: a leader repairs its log")
+	probe.When(m.source == storeSource, "replicas: a log is repaired from the object store")
 	r.jobs.add(jobRepair)
 	if m.source == storeSource {
 		m.download()
@@ -181,6 +184,7 @@ func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 	case p.ErrorCode == kerr.OffsetOutOfRange.Code:
 		return errMissingRecords
 	case p.ErrorCode == kerr.CorruptMessage.Code && p.DivergingEpoch.EndOffset > m.next:
+		probe.Reach("replicas: the source of a repair has the same damage")
 		return &segment.DamagedError{Range: record.Range{From: m.next, To: p.DivergingEpoch.EndOffset}}
 	case p.ErrorCode != 0:
 		return kerr.ErrorForCode(p.ErrorCode)
@@ -225,6 +229,7 @@ func (m *rangeRepair) store(attempts int) {
 		busy := errors.Is(err, storage.ErrBusy) || errors.Is(err, env.ErrNoSpace)
 		switch {
 		case busy && attempts > 0:
+			probe.Reach("replicas: a repair waits for a busy log or a full disk")
 			m.repairer.shard.After(repairPeriod/10, func() { m.store(attempts - 1) })
 		case err != nil:
 			m.fail(err)

@@ -12,6 +12,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/probe"
 	"odradek/node/storage"
 	"odradek/node/tier"
 	"odradek/node/wire"
@@ -114,6 +115,7 @@ func (j *tieringJob) await(start func(done func(error))) (result error) {
 func (j *tieringJob) awaitThat(condition func() bool) error {
 	err := j.t.Await(func() bool { return condition() || !j.isCurrent() })
 	if err == nil && !j.isCurrent() {
+		probe.When(j.isPacking, "replicas: a leader is deposed while its tail waits for a pack")
 		return kerr.NotLeaderForPartition
 	}
 	return err
@@ -234,6 +236,7 @@ func (j *tieringJob) trim() error {
 		return err
 	}
 	if now := &j.r.topic.config; now.RetentionMs != c.RetentionMs || now.RetentionBytes != c.RetentionBytes {
+		probe.Reach("replicas: retention changes while objects are chosen for deletion")
 		return nil // the next round decides with the new limits
 	}
 	if err := j.commit(next); err != nil || next.Start <= start {
@@ -321,6 +324,7 @@ func (r *Replica) deleteRecords(before int64, timeout time.Duration, done func(e
 	if !isRemoteBehind() {
 		r.log.Retention().AdvanceStart(r.s.Now, before, r.s.Out, func(_ env.Time, err error, _ *env.Outbox) {
 			if err == nil && isRemoteBehind() { // the topic has just become tiered
+				probe.Reach("replicas: a topic becomes tiered during DeleteRecords")
 				r.deleteRecords(before, timeout, done)
 				return
 			}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"odradek/node/probe"
 )
 
 // State is the state of a record, numbered as in Kafka's RecordState.
@@ -88,6 +90,7 @@ func (p *Partition) IsDurable(write uint64) bool { return write <= p.writes.dura
 // The caller repeats the write until it can call Written, or discards the Partition.
 func (p *Partition) StartWrite() (Write, bool) {
 	ws := &p.writes
+	probe.When(ws.isDue && ws.started > ws.durable, "share: the state changes while it is being written")
 	if !ws.isDue || ws.started > ws.durable {
 		return Write{}, false
 	}

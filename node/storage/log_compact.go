@@ -2,6 +2,7 @@ package storage
 
 import (
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/compact"
@@ -96,6 +97,7 @@ func (a *compactAdapter) Cleaned(now env.Time, out *env.Outbox) {
 }
 
 func (a *compactAdapter) Swapped(t *env.Task, err error) error {
+	probe.When(err != nil, "storage: the cleaner fails while it replaces segments")
 	if err != nil {
 		return a.jobs.stopOnError(t, err)
 	}

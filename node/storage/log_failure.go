@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/segment"
 )
@@ -33,6 +34,9 @@ func (l *Log) recoverFromFullDisk(now env.Time, cause error, out *env.Outbox) {
 	if l.AcksBeforeSync() || l.replicated {
 		newEnd = l.offsets.written
 	}
+	probe.When(l.status.Truncations > 0, "storage: the disk is full during a truncation")
+	probe.When(newEnd > l.offsets.durable,
+		"storage: unsynced records are kept on a full disk, because followers have them")
 	l.status.Truncations++
 	l.status.Writers++
 	l.flusher.journal.SetSyncBlocked(true)

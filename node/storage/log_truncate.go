@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
@@ -58,6 +59,8 @@ func (l *Log) startTruncation(
 		done(now, err, out)
 		return
 	}
+	probe.When(l.status.Writers > 0, "storage: a truncation waits for another job that changes files")
+	probe.When(l.offsets.durable < l.offsets.end, "storage: a log with unsynced records is truncated")
 	l.status.Truncations++
 	l.opts.noteChange()
 	l.status.Writers++
@@ -96,6 +99,7 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 	case end < l.segments.Start || end == l.segments.First().Base: // the offset lies inside the first batch
 		return l.restartAt(t, l.segments.Start, l.state.producers.Before(l.segments.Start))
 	}
+	probe.When(s != l.segments.Active(), "storage: a truncation removes whole segments")
 	if err := l.segments.InvalidateSummaries(t, s.Base); err != nil {
 		return err
 	}
@@ -120,6 +124,7 @@ func (l *Log) dropTruncatedDamage(t *env.Task) error {
 	if !l.segments.HasDamage() {
 		return nil
 	}
+	probe.Reach("storage: a log with damaged records is truncated")
 	if err := l.segments.SaveDamage(t); !errors.Is(err, env.ErrNoSpace) {
 		return err
 	}
@@ -165,6 +170,7 @@ func (l *Log) restartAt(t *env.Task, start int64, known *producers.State) error 
 		err = l.checkpoints.setRecoveryPoint(t, checkpoint.Point{Offset: start, Start: start})
 	}
 	if errors.Is(err, env.ErrNoSpace) {
+		probe.Reach("storage: the disk is full while a log begins again")
 		return err // the log is empty and keeps its old start
 	}
 	if err := l.jobs.stopOnError(t, err); err != nil {

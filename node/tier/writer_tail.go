@@ -6,6 +6,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/probe"
 )
 
 // Sizes in bytes. Larger ones save requests and objects, but more bytes are uploaded repeatedly.
@@ -67,6 +68,7 @@ func (w *Writer) Rewind(next, localFrom, mergeFrom int64) (int64, error) {
 		isSmall := last.Level == 0 && last.Bytes <= room && base >= mergeFrom
 		switch {
 		case last.IsInPack() && !isLocal:
+			probe.Reach("tier: a tail is copied out of its pack, because the disks no longer have it")
 			return next, w.copyTail()
 		case !last.IsInPack() && (!isLocal || !isSmall):
 			return next, nil

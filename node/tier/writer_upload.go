@@ -7,6 +7,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/probe"
 	"odradek/node/record"
 	"odradek/node/storage"
 	"odradek/node/storage/diskio"
@@ -54,6 +55,7 @@ func (w *Writer) Upload(source Source, from int64) (end int64, err error) {
 	err, end = cmp.Or(err, puts.await(t, 0)), from
 	for _, s := range segments {
 		if !s.isUploaded {
+			probe.When(segments[len(segments)-1].isUploaded, "tier: an upload fails while a later segment succeeds")
 			break
 		}
 		if err := w.Add(s.object); err != nil {
@@ -83,6 +85,7 @@ func (s *segmentBuilder) build(t *env.Task, source Source) error {
 		}
 		v, err := source.Read(t, s.data, o.End, blockSize)
 		if err != nil {
+			probe.When(len(s.data) > 0, "tier: reading fails in the middle of a segment")
 			s.finish(s.snapshot(source, err))
 			return err
 		}

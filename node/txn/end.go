@@ -5,6 +5,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/coordinator"
+	"odradek/node/probe"
 )
 
 // firstEpochVersion is the first version of EndTxn that clients of transaction.version 2 send. The
@@ -58,6 +59,7 @@ func (c *Coordinator) endWithNewEpoch(
 ) (next coordinator.Producer, err *kerr.Error) {
 	t := c.transactions[id]
 	if t != nil && !t.isEnding() && c.isRepeatedEnd(t, given) {
+		probe.When(given.ID != t.producer.ID, "txn: an EndTxn is repeated after the producer id was replaced")
 		if t.state != completeState(endState(commit)) {
 			return next, kerr.InvalidTxnState
 		}
@@ -151,6 +153,7 @@ func (c *Coordinator) beginEnd(t *transaction, state kmsg.TransactionState, prev
 // handled now.
 func (c *Coordinator) complete(t *transaction) {
 	previous := t.producer
+	probe.When(t.nextID != noProducerID, "txn: a transaction ends with the last epoch of its producer id")
 	t.producer, t.nextID = c.nextProducer(t), noProducerID
 	t.state, t.partitions = completeState(t.state), nil
 	c.write(t, previous)

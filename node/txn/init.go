@@ -5,6 +5,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/coordinator"
+	"odradek/node/probe"
 )
 
 // initProducerID handles an InitProducerId request with a transactional id. An ongoing transaction is
@@ -46,8 +47,10 @@ func (c *Coordinator) renewProducer(req *kmsg.InitProducerIDRequest) (*transacti
 	isGiven := given.ID != noProducerID
 	switch {
 	case t.isEnding():
+		probe.Reach("txn: a producer starts again while the markers of its transaction are written")
 		return nil, kerr.ConcurrentTransactions
 	case isGiven && t.isRetry(given):
+		probe.Reach("txn: an InitProducerId with an epoch is repeated")
 		return t, nil
 	case isGiven && given != t.producer && t.producer.Epoch != noEpoch:
 		return nil, kerr.ProducerFenced

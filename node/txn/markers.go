@@ -10,6 +10,7 @@ import (
 
 	"odradek/node/coordinator"
 	"odradek/node/env"
+	"odradek/node/probe"
 	"odradek/node/wire"
 )
 
@@ -43,6 +44,7 @@ func (c *Coordinator) writeMarker(t *transaction, p partition) {
 	t.assertDecided()
 	to, exists := c.cluster.Partition(p.topic, p.index)
 	if !exists {
+		probe.Reach("txn: a partition of a transaction is deleted before its marker")
 		delete(t.pendingMarkers, p)
 		return
 	}
@@ -74,6 +76,7 @@ func (c *Coordinator) HandleMessageResult(now env.Time, r *coordinator.MessageRe
 			c.resized = append(c.resized, m.t.id)
 		}
 	}
+	probe.When(err == kerr.TransactionCoordinatorFenced, "txn: a deposed coordinator writes a marker")
 	c.step(now, out, func() {
 		switch err {
 		case nil, kerr.InvalidProducerEpoch, kerr.TransactionCoordinatorFenced:

@@ -3,6 +3,8 @@ package txn
 import (
 	"cmp"
 	"time"
+
+	"odradek/node/probe"
 )
 
 // startTimeout sets the time at which an ongoing transaction is aborted. The transaction may have begun on
@@ -20,6 +22,7 @@ type timeoutTimer struct{ t *transaction }
 
 func (x timeoutTimer) fire(c *Coordinator) {
 	if x.t.state == stateOngoing {
+		probe.When(x.t.isExhausted(), "txn: a transaction times out in the last epoch of its producer id")
 		c.fence(x.t)
 	}
 }

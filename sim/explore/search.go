@@ -22,6 +22,9 @@ const (
 	percentForProperties = 10
 )
 
+// timeForAllProbes is the length of a search that must reach every probe of the node.
+const timeForAllProbes = 2 * time.Hour
+
 // otherSweeps returns the flags of the sweeps besides that of default seeds.
 func otherSweeps() [][]string {
 	all := [][]string{{"--groups", "--journal"}, {"--campaign", "crashes", "--small", "--guided"}}
@@ -40,12 +43,18 @@ func explore(ctx context.Context, length time.Duration) error {
 	if err != nil {
 		return err
 	}
-	failures := runSweep(commit, length/100*percentForDefault, nil)
+	probes := sweep.NewProbeCounts()
+	failures := runSweep(commit, length/100*percentForDefault, nil, probes)
 	others := otherSweeps()
 	each := length / 100 * (100 - percentForDefault - percentForProperties) / time.Duration(len(others))
 	for _, flags := range others {
 		if ctx.Err() == nil {
-			failures = append(failures, runSweep(commit, each, flags)...)
+			failures = append(failures, runSweep(commit, each, flags, probes)...)
+		}
+	}
+	if length >= timeForAllProbes && ctx.Err() == nil {
+		for _, name := range probes.Unreached() {
+			failures = append(failures, "# no seed has reached the probe "+name)
 		}
 	}
 	failures = append(failures, runProperties(ctx, length/100*percentForProperties)...)
@@ -70,8 +79,9 @@ func currentCommit() (string, error) {
 	return name, nil
 }
 
-// runSweep runs new seeds for some time, and records them. It returns the commands that repeat the failures.
-func runSweep(commit string, length time.Duration, flags []string) (failures []string) {
+// runSweep runs new seeds for some time, records them, and adds their counts to probes. It returns the commands that
+// repeat the failures.
+func runSweep(commit string, length time.Duration, flags []string, probes sweep.ProbeCounts) (failures []string) {
 	lines, err := readRecord(recordFile)
 	if err != nil {
 		return []string{err.Error()}
@@ -88,6 +98,9 @@ func runSweep(commit string, length time.Duration, flags []string) (failures []s
 	results, err := readResults(file)
 	if err == nil {
 		err = appendLine(newLine(time.Now(), commit, results, flags))
+	}
+	for name, runs := range results.Probes {
+		probes[name] += runs
 	}
 	for _, run := range results.Runs {
 		if run.Failure != nil {

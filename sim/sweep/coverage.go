@@ -30,8 +30,9 @@ func (c coverage) add(v sim.Verdict) {
 	}
 }
 
-// PrintCoverage prints how often each rare situation occurred, how often each exemption applied, and the table of
-// features and faults. Unless all is set it prints only the last two, and only after a long sweep.
+// PrintCoverage prints how often each rare situation occurred, how many runs reached each probe and needed each
+// exemption, and the table of features and faults. Unless all is set it omits the first, and prints the rest only after
+// a long sweep.
 func (s *Sweep) PrintCoverage(all bool) {
 	c, spec := s.coverage, s.options.Spec
 	if all {
@@ -40,6 +41,7 @@ func (s *Sweep) PrintCoverage(all bool) {
 		}
 	}
 	if all || len(s.Results.Runs) >= minRunsForPairs {
+		s.Results.Probes.print(os.Stderr)
 		s.Results.Exemptions.print(os.Stderr)
 		fmt.Fprint(os.Stderr, c.pairs.Table(spec.Campaign.Possibilities(spec.Forced, sampleForPairs)))
 	}

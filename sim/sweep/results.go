@@ -15,6 +15,7 @@ type Results struct {
 	Failed     int             `json:"failed"`
 	CPUSeconds float64         `json:"cpu_seconds"`
 	Exemptions exemptionCounts `json:"exemptions,omitempty"`
+	Probes     ProbeCounts     `json:"probes,omitempty"`
 	Runs       []Result        `json:"runs"`
 }
 
@@ -49,6 +50,9 @@ func (r *Results) add(v timedVerdict, spec Spec) {
 		r.Passed++
 	}
 	r.Exemptions.add(v.Exemptions)
+	for name := range v.Probes {
+		r.Probes[name]++
+	}
 	r.CPUSeconds += run.CPUSeconds
 	r.Runs = append(r.Runs, run)
 }

@@ -38,7 +38,7 @@ func New(o Options, version string) *Sweep {
 	return &Sweep{
 		Results: Results{
 			Version: version, Campaign: o.Spec.Campaign.String(), FirstSeed: o.Seeds.First,
-			Exemptions: exemptionCounts{},
+			Exemptions: exemptionCounts{}, Probes: NewProbeCounts(),
 		},
 		options: o, started: time.Now(), coverage: newCoverage(),
 	}
