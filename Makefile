@@ -142,10 +142,12 @@ sim: build
 speed: build
 	bin/odradek sim --speed all
 
-# Checks that the simulator or a test finds each bug in the directory mutants. ARGS: flags, names or
-# directories, such as "-by all storage".
+# Gives each bug in the directory mutants two CPU minutes of default seeds, and then checks that the
+# seeds or the test in its header find it. Writes mutants/results.tsv. All of them take about five CPU
+# hours. ARGS: flags, names or directories, such as "-cpu 20s storage".
 mutants:
-	$(GO) run ./mutants $(ARGS)
+	$(GO) run ./mutants survey -write-table $(ARGS)
+	$(GO) run ./mutants -write-table $(ARGS)
 
 # Tests the real binary with unmodified Kafka clients and tools, kill -9 and strace. Tests are
 # skipped if a program is missing. CHAOS is the duration of the tests with random faults.

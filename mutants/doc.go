@@ -13,6 +13,9 @@
 //	compile_cache.go   avoids compiling the packages that import a patched one
 //	trial.go           decides whether a mutant is found
 //	run.go             tries many mutants, and prints the results
+//	survey.go          runs the same seeds with all mutants, and says why the missed ones were missed
+//	switched.go        puts many mutants into one program, each behind a switch
+//	table.go           writes results.tsv
 //	save.go            writes a patch from the work tree
 //
 // docs/testing.md says how to run mutants, and how to add one.

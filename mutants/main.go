@@ -31,6 +31,7 @@ Flags:
 type options struct {
 	finders     string // first, all or tests
 	writeSeeds  bool
+	writeTable  bool
 	jobs, seeds int
 	timeout     time.Duration
 
@@ -44,6 +45,7 @@ func main() {
 	var o options
 	flag.StringVar(&o.finders, "by", "first", "which of the finders in a header to run: first, all or tests")
 	flag.BoolVar(&o.writeSeeds, "write-seeds", false, "write the seed that finds a mutant to its patch")
+	flag.BoolVar(&o.writeTable, "write-table", false, "write the results to "+tableFile)
 	flag.IntVar(&o.jobs, "jobs", runtime.GOMAXPROCS(0), "number of mutants that are tried at the same time")
 	flag.IntVar(&o.seeds, "seeds", 200, "number of seeds that the simulator gets for a mutant")
 	flag.DurationVar(&o.timeout, "timeout", 15*time.Minute, "time limit for one test or search for a seed")
@@ -88,6 +90,8 @@ func dispatch(ctx context.Context, o options, args []string) error {
 		return errors.New("wrong number of arguments: see -help")
 	case o.jobs < 1, !slices.Contains([]string{"first", "all", "tests"}, o.finders):
 		return errors.New("wrong value of -jobs or -by: see -help")
+	case o.writeTable && o.simulatorFlags != "":
+		return errors.New("the table is about default seeds: remove -with or -write-table")
 	case command == "survey":
 		return runSurvey(ctx, o, args[1:], os.Stdout)
 	}

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 const (
@@ -38,6 +39,7 @@ type mutant struct {
 	rule           string
 	tests          []test
 	testOutput     string
+	cpu            time.Duration // that the programs with this mutant have used
 }
 
 // test is a test of Go that finds a mutant.

@@ -15,7 +15,7 @@ type result struct {
 	name    string
 	finding string
 	err     error // why it was not found
-	took    time.Duration
+	cpu     time.Duration
 }
 
 // run tries the mutants with these names, and prints a line for each. It returns an error unless all are found.
@@ -44,15 +44,15 @@ func run(ctx context.Context, o options, names []string, out io.Writer) error {
 	for range o.jobs {
 		go func() {
 			for m := range queue {
-				start := time.Now()
 				finding, err := t.try(ctx, m)
-				results <- result{m.name, finding, err, time.Since(start)}
+				results <- result{m.name, finding, err, m.cpu}
 			}
 		}()
 	}
 
 	var missed []string
-	fmt.Fprintf(out, "%7s  %-*s  %7s  %s\n", "", width, "mutant", "seconds", "found by")
+	cells := map[string]cell{}
+	fmt.Fprintf(out, "%7s  %-*s  %7s  %s\n", "", width, "mutant", "CPU s", "found by")
 	for i := range all {
 		r := <-results
 		if ctx.Err() != nil {
@@ -63,7 +63,13 @@ func run(ctx context.Context, o options, names []string, out io.Writer) error {
 			r.finding = "NOT FOUND: " + shorten(r.err.Error())
 		}
 		progress := fmt.Sprintf("%d/%d", i+1, len(all))
-		fmt.Fprintf(out, "%7s  %-*s  %7.1f  %s\n", progress, width, r.name, r.took.Seconds(), r.finding)
+		fmt.Fprintf(out, "%7s  %-*s  %7.1f  %s\n", progress, width, r.name, r.cpu.Seconds(), r.finding)
+		cells[r.name] = cell{r.cpu, r.finding}
+	}
+	if o.writeTable {
+		if err := updateTable(finderColumn, cells); err != nil {
+			return err
+		}
 	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -209,7 +210,7 @@ func (s *survey) runSeed(ctx context.Context, seed uint64, on []*subject) (r see
 		firstLine, _, _ := strings.Cut(string(output), "\n")
 		return r, fmt.Errorf("%w: %s", err, firstLine)
 	}
-	r.cpu = c.ProcessState.UserTime() + c.ProcessState.SystemTime()
+	r.cpu = cpuTime(c)
 	return r, json.Unmarshal(output, &r)
 }
 
@@ -246,9 +247,42 @@ func runSurvey(ctx context.Context, o options, names []string, out io.Writer) er
 	if err := s.build(ctx, all, dir); err != nil {
 		return err
 	}
-	err = s.run(ctx)
+	runErr := s.run(ctx)
+	cells := map[string]cell{}
 	for _, x := range s.subjects {
 		fmt.Fprintf(out, "%-60s %6.1f  %s\n", x.name, x.cpu.Seconds(), x.result())
+		cells[x.name] = cell{x.cpu, x.result()}
+	}
+	err = errors.Join(runErr, s.printTotals())
+	if o.writeTable {
+		err = errors.Join(err, updateTable(surveyColumn, cells))
 	}
 	return err
+}
+
+// keptAsideFile names the mutants for which the simulator is never tuned.
+const keptAsideFile = patchDir + "/kept_aside.txt"
+
+// printTotals prints how many mutants in the packages of the simulator were found.
+func (s *survey) printTotals() error {
+	text, err := os.ReadFile(keptAsideFile)
+	if err != nil {
+		return err
+	}
+	count := func(isCounted func(*subject) bool) string {
+		found, all := 0, 0
+		for _, x := range s.subjects {
+			if !x.isOutside && isCounted(x) {
+				all++
+				if x.finding != "" {
+					found++
+				}
+			}
+		}
+		return fmt.Sprintf("%d of %d", found, all)
+	}
+	isKeptAside := func(x *subject) bool { return strings.Contains(string(text), "\n"+x.name+"\n") }
+	fmt.Fprintf(s.out, "%s found in the packages that the simulator runs; %s that are kept aside\n",
+		count(func(*subject) bool { return true }), count(isKeptAside))
+	return nil
 }

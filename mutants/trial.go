@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 )
 
 // simulator is the program that runs seeds.
@@ -128,7 +129,9 @@ func (t *trials) runMutated(ctx context.Context, p program, m *mutant, args []st
 	if err != nil {
 		return "", err
 	}
-	return t.execute(ctx, p, binary, args)
+	output, cpu, err := t.execute(ctx, p, binary, args)
+	m.cpu += cpu
+	return output, err
 }
 
 // runClean runs a program without a mutant.
@@ -138,7 +141,8 @@ func (t *trials) runClean(ctx context.Context, p program, args []string) (string
 		if err != nil {
 			return "", err
 		}
-		return t.execute(ctx, p, binary, args)
+		output, _, err := t.execute(ctx, p, binary, args)
+		return output, err
 	})
 }
 
@@ -155,8 +159,8 @@ func (t *trials) buildClean(ctx context.Context, p program) (binary string, err 
 // failedExit is the error of a program that has ended by itself, with an exit code other than 0.
 type failedExit struct{ error }
 
-// execute runs the binary of a program, and returns its output.
-func (t *trials) execute(ctx context.Context, p program, binary string, args []string) (string, error) {
+// execute runs the binary of a program, and returns its output and CPU time.
+func (t *trials) execute(ctx context.Context, p program, binary string, args []string) (string, time.Duration, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, t.timeout, fmt.Errorf("no result after %v", t.timeout))
 	defer cancel()
 	c := exec.CommandContext(ctx, binary, args...)
@@ -168,7 +172,15 @@ func (t *trials) execute(ctx context.Context, p program, binary string, args []s
 	case err != nil && c.ProcessState != nil && c.ProcessState.Exited():
 		err = failedExit{err}
 	}
-	return string(bytes.TrimSpace(output)), err
+	return string(bytes.TrimSpace(output)), cpuTime(c), err
+}
+
+// cpuTime returns the CPU time of a command that has ended, or has failed to start.
+func cpuTime(c *exec.Cmd) time.Duration {
+	if c.ProcessState == nil {
+		return 0
+	}
+	return c.ProcessState.UserTime() + c.ProcessState.SystemTime()
 }
 
 // onceByKey is sync.OnceValues for each key.

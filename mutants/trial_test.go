@@ -47,19 +47,7 @@ func TestOnlyAFailureThatTheMutantCausesCounts(t *testing.T) {
 		t.Skip("it builds a program for each case")
 	}
 	t.Chdir(t.TempDir())
-	for _, dir := range []string{"low", "top", patchDir + "/x"} {
-		if err := os.MkdirAll(dir, 0o777); err != nil {
-			t.Fatal(err)
-		}
-	}
-	write := func(file, text string) {
-		if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for file, text := range exampleModule {
-		write(file, text)
-	}
+	writeFiles(t, exampleModule)
 	all := &trials{dir: t.TempDir()}
 	for _, c := range []struct{ old, new, fields, wantError string }{
 		{"return 1", "return 2", "Test: top TestTwo", ""},
@@ -72,7 +60,7 @@ func TestOnlyAFailureThatTheMutantCausesCounts(t *testing.T) {
 		{"return 1", "for {}", "Test: top TestTwo", "no result after"},
 	} {
 		header := "A bug.\n\nSource: none\nSimulator-Misses: all\n" + c.fields + "\n\n"
-		write(patchPath("x/bug"), header+replaceLine("low/low.go", c.old, c.new))
+		writeFiles(t, map[string]string{patchPath("x/bug"): header + replaceLine("low/low.go", c.old, c.new)})
 		m, err := loadMutant("x/bug")
 		if err != nil {
 			t.Fatal(err)
