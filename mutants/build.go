@@ -21,6 +21,8 @@ var streamsEnv = []string{"GOTOOLCHAIN=go1.27.3", "CGO_ENABLED=0"}
 type program struct {
 	dir    string
 	isTest bool
+	// isOptimized is for a program that runs for long. It shares no compiled packages with the other builds.
+	isOptimized bool
 }
 
 // changes is a patch, or mutants behind switches.
@@ -45,9 +47,12 @@ func (p program) build(ctx context.Context, edits changes, dir, cacheDir string)
 		args = []string{"test", "-c", "-vet=off"}
 	}
 	binary := filepath.Join(dir, "program")
-	args = append(args, "-o", binary, "-overlay", overlay, "-ldflags=-s -w",
-		"-gcflags=odradek/...=-l -dwarf=false", // inlining would put the bodies of functions into the export data
-		fmt.Sprintf("-toolexec='%s' %s '%s'", self, toolexecCommand, cacheDir))
+	args = append(args, "-o", binary, "-overlay", overlay, "-ldflags=-s -w")
+	if !p.isOptimized {
+		args = append(args,
+			"-gcflags=odradek/...=-l -dwarf=false", // inlining would put the bodies of functions into the export data
+			fmt.Sprintf("-toolexec='%s' %s '%s'", self, toolexecCommand, cacheDir))
+	}
 	c := exec.CommandContext(ctx, "go", args...)
 	c.Dir, c.Env = p.dir, append(os.Environ(), "GOGC=400", "GOTMPDIR="+dir)
 	if strings.HasPrefix(p.dir, "streams") {

@@ -83,7 +83,7 @@ func (s *survey) build(ctx context.Context, all []*mutant, dir string) error {
 		if err != nil {
 			return "", err
 		}
-		return simulator.build(ctx, c, own, dir)
+		return program{dir: simulator.dir, isOptimized: true}.build(ctx, c, own, dir)
 	}
 	fmt.Fprintln(s.out, "building the simulator with switches")
 	if s.binary, err = buildWith(files); err != nil {
