@@ -78,15 +78,15 @@ func (s *survey) build(ctx context.Context, all []*mutant, dir string) error {
 			return fmt.Errorf("%s: %w", m.name, err)
 		}
 	}
-	buildWith := func(c changes) (string, error) {
+	buildWith := func(p program, c changes) (string, error) {
 		own, err := os.MkdirTemp(dir, "build")
 		if err != nil {
 			return "", err
 		}
-		return program{dir: simulator.dir, isOptimized: true}.build(ctx, c, own, dir)
+		return p.build(ctx, c, own, dir)
 	}
 	fmt.Fprintln(s.out, "building the simulator with switches")
-	if s.binary, err = buildWith(files); err != nil {
+	if s.binary, err = buildWith(program{dir: simulator.dir, isOptimized: true}, files); err != nil {
 		return err
 	}
 	for _, x := range s.subjects {
@@ -94,7 +94,7 @@ func (s *survey) build(ctx context.Context, all []*mutant, dir string) error {
 			continue
 		}
 		fmt.Fprintf(s.out, "building the simulator with %s, which cannot have a switch\n", x.name)
-		if x.ownBinary, err = buildWith(x.patch); err != nil {
+		if x.ownBinary, err = buildWith(simulator, x.patch); err != nil {
 			return err
 		}
 	}
