@@ -12,7 +12,7 @@ import (
 // FileName is the name of the manifest. It lists the partitions of a log directory that have records,
 // and has a storage mark by which the controller recognizes an older copy of the directory:
 //
-//	slot, slot  each 64 bytes: "ODRMNFT2" | uint64 sequence number | uint64 flags |
+//	slot, slot  each 64 bytes: "ODRMNFT2" | uint64 sequence number | uint56 synced size of the file | uint8 flags |
 //	            previous mark, 16 | mark, 16 | uint32 CRC-32C of all before | zeros
 //	frame ...   uint32 size | uint32 CRC-32C of the rest | entries
 //	entry       uint8 kind | uint16 size of name | name | by kind:
@@ -50,11 +50,13 @@ type Manifest struct {
 
 	Journals map[string]ExpectedJournal // those in use, by file name
 
-	sequence uint64
+	sequence   uint64
+	syncedSize int64 // of the file, when its slot was written
 }
 
 // Read reads a manifest file. It reports false if neither slot is intact. If a frame is
-// damaged, the entries before it count, but no log is known to be idle any more.
+// damaged, the entries before it count, but no log is known to be idle any more. If a frame that
+// was synced is damaged or missing, the manifest may lack logs, and so it has no storage marks.
 func Read(b []byte) (m Manifest, ok bool) {
 	m.Idle, m.Expected, m.Journals = map[string]IdleLog{}, map[string]ExpectedLog{}, map[string]ExpectedJournal{}
 	outdated := false
@@ -67,6 +69,7 @@ func Read(b []byte) (m Manifest, ok bool) {
 	if !ok {
 		return m, false
 	}
+	size := len(b)
 	for b = b[min(firstFrame, len(b)):]; len(b) > 0; {
 		entries, rest, intact := splitFrame(b)
 		if !intact || !m.applyEntries(entries) {
@@ -74,6 +77,10 @@ func Read(b []byte) (m Manifest, ok bool) {
 			break
 		}
 		b = rest
+	}
+	if intactSize := int64(size - len(b)); intactSize < m.syncedSize {
+		clear(m.StorageMarks[:])
+		outdated, m.syncedSize = true, intactSize
 	}
 	if outdated {
 		for _, name := range slices.Sorted(maps.Keys(m.Idle)) {
@@ -112,7 +119,7 @@ func (m *Manifest) readSlot(b []byte) (flags uint64, ok bool) {
 		return 0, false
 	}
 	if sequence := be.Uint64(b[8:]); sequence > m.sequence {
-		m.sequence = sequence
+		m.sequence, m.syncedSize = sequence, int64(be.Uint64(b[16:])>>8)
 		copy(m.StorageMarks[0][:], b[24:])
 		copy(m.StorageMarks[1][:], b[40:])
 		return be.Uint64(b[16:]), true
@@ -123,7 +130,7 @@ func (m *Manifest) readSlot(b []byte) (flags uint64, ok bool) {
 // encodeSlot returns a slot with the storage marks and these flags.
 func (m *Manifest) encodeSlot(flags uint64) []byte {
 	b := be.AppendUint64([]byte(Magic), m.sequence)
-	b = be.AppendUint64(b, flags)
+	b = be.AppendUint64(b, uint64(m.syncedSize)<<8|flags)
 	b = append(append(b, m.StorageMarks[0][:]...), m.StorageMarks[1][:]...)
 	b = be.AppendUint32(b, diskio.Checksum(b))
 	return append(b, make([]byte, slotSize-len(b))...)
@@ -141,8 +148,10 @@ func (m *Manifest) encode() []byte {
 	for _, name := range slices.Sorted(maps.Keys(m.Journals)) {
 		entries = append(entries, m.Journals[name].Entry(name)...)
 	}
-	b := m.encodeSlot(0)
-	return appendFrame(append(b, b...), entries)
+	frame := appendFrame(nil, entries)
+	header := Manifest{StorageMarks: m.StorageMarks, sequence: m.sequence, syncedSize: int64(firstFrame + len(frame))}
+	slot := header.encodeSlot(0)
+	return slices.Concat(slot, slot, frame)
 }
 
 // splitFrame returns the entries of the first frame in b, and the bytes after it. It

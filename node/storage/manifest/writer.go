@@ -20,6 +20,8 @@ import (
 // Invariants: the entry of an idle log is exact, because the log is opened only after the entry
 // was durably replaced. The entry of an open log is a lower bound.
 //
+// After each frame a slot gets the size of the file, so that a file that is cut short is not taken for complete.
+//
 // On a full disk no entry can be appended. A flag in a slot, which needs no space, then says that
 // idle logs may have changed. The file is rewritten as soon as there is space.
 type Writer struct {
@@ -27,7 +29,7 @@ type Writer struct {
 	Tasks     *env.Tasks
 	OnFailure func(error) // the log directory has to go offline
 
-	header        Manifest // storage marks and sequence number; no entries
+	header        Manifest // the content of the last slot; no entries
 	outdated      bool     // entries are missing on disk: flagOutdated is set
 	file          env.FileID
 	size          int64
@@ -141,8 +143,25 @@ func (w *Writer) writePending(t *env.Task) error {
 			w.markRequest = nil
 			newMark.done(markWritten)
 		}
+		if w.closed {
+			continue
+		}
+		if err := w.writeSize(t); errors.Is(err, env.ErrCancelled) {
+			return err
+		} else if err != nil {
+			w.closed = true
+			w.OnFailure(err)
+		}
 	}
 	return nil
+}
+
+// writeSize writes the size of the file to a slot, if frames were appended since the last one.
+func (w *Writer) writeSize(t *env.Task) error {
+	if w.size <= w.header.syncedSize {
+		return nil
+	}
+	return w.writeSlot(t)
 }
 
 // appendEntries appends a frame of entries to the file, or rewrites the file if that is due.
@@ -187,13 +206,14 @@ func (w *Writer) rewrite(t *env.Task, entries []byte) error {
 // writeFile replaces the file. On a full disk the old one is kept.
 func (w *Writer) writeFile(t *env.Task, m Manifest) error {
 	m.sequence = max(m.sequence, 1)
-	w.header = Manifest{StorageMarks: m.StorageMarks, sequence: m.sequence}
+	w.header = Manifest{StorageMarks: m.StorageMarks, sequence: m.sequence, syncedSize: m.syncedSize}
 	whole := m.encode()
 	if err := diskio.ReplaceFile(t, w.path(), whole); err != nil {
 		return w.flagAsOutdated(t, err)
 	}
 	w.closeFile(t)
 	w.size, w.rewrittenSize, w.outdated = int64(len(whole)), int64(len(whole)), false
+	w.header.syncedSize = w.size
 	return w.openFile(t)
 }
 
@@ -227,6 +247,7 @@ func (w *Writer) flagAsOutdated(t *env.Task, cause error) error {
 // writeSlot overwrites the older slot.
 func (w *Writer) writeSlot(t *env.Task) error {
 	w.header.sequence++
+	w.header.syncedSize = max(w.header.syncedSize, w.size)
 	flags := uint64(0)
 	if w.outdated {
 		flags = flagOutdated
@@ -271,6 +292,9 @@ func (w *Writer) Close(t *env.Task, entries []byte) error {
 	}
 	w.closed = true
 	err := w.appendEntries(t, entries)
+	if err == nil {
+		err = w.writeSize(t)
+	}
 	w.closeFile(t)
 	return err
 }

@@ -98,3 +98,32 @@ func TestAStorageMarkIsNotDurableAfterAnIOError(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise a partition could disappear together with its entry, and the replica would stay in the ISR.
+func TestAManifestThatLacksSyncedEntriesHasNoStorageMark(t *testing.T) {
+	p := disktest.New()
+	w, _, _ := open(t, p)
+	mark := env.NewUUID(p.Rand)
+	w.SetStorageMark(p.Now, env.UUID{}, mark, func(bool) {}, p.Out)
+	for _, name := range []string{"first-0", "second-0"} {
+		p.RunUntilIdle()
+		w.Add(p.Now, manifest.ExpectedLog{TopicID: mark, End: 7}.Entry(name), p.Out)
+	}
+	p.RunUntilIdle()
+	whole, _ := p.Disk.Durable(disktest.Dir + "/" + manifest.FileName)
+	hasMark := func(file []byte) bool {
+		m, _ := manifest.Read(file)
+		return m.StorageMarks[1] == mark
+	}
+	if !hasMark(whole) || !hasMark(append(slices.Clone(whole), "a torn frame"...)) {
+		t.Fatal("a complete manifest has no mark")
+	}
+	const slots = 128
+	for at := slots; at < len(whole); at++ {
+		flipped := slices.Clone(whole)
+		flipped[at] ^= 1
+		if hasMark(whole[:at]) || hasMark(flipped) {
+			t.Fatalf("the manifest has its mark although it is cut or changed at byte %d of %d", at, len(whole))
+		}
+	}
+}
