@@ -23,7 +23,7 @@ only cmd and kafkatest run on the real clock, network and disk:
   files: ["$all", "!**/{cmd,kafkatest,node/host}/**", "!**/bench/tiered_store.go"] # it lists a store
   deny: {odradek/node/host}
 
-# The layers of a node. docs/design.md lists the packages.
+# The layers of a node. docs/internals/design.md lists the packages.
 
 a node does not depend on what runs or checks it:
   files: ["**/node/**", "!$test"]

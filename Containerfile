@@ -1,4 +1,4 @@
-# Odradek with the layout of the image apache/kafka. `make image` builds it; see docs/deploy.md.
+# Odradek with the layout of the image apache/kafka. `make image` builds it; see docs/operate/deploy.md.
 
 # The newest patch release of Go. Releases are built with it, too, and `make vuln` checks it.
 FROM docker.io/library/golang:1.27.3-alpine AS build

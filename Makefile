@@ -63,7 +63,7 @@ verify-seeds: build
 	@$(MAKE) --no-print-directory determinism
 
 # Runs the simulator and property tests with new seeds for TIME, and adds the sweeps to
-# docs/search.txt. A failure is printed with the command that repeats it.
+# docs/evaluate/search.txt. A failure is printed with the command that repeats it.
 TIME ?= 1h
 explore: build
 	$(GO) run ./sim/explore run $(TIME)
@@ -154,7 +154,7 @@ mutants:
 interop:
 	ODRADEK_CHAOS=$(or $(CHAOS),60s) $(GO) test -tags interop -timeout 90m -v ./interop ./interop/browser ./cmd/odradek ./torture/...
 
-# Cuts the power of the real binary at each sync, and checks the tool itself: docs/crash_states.md.
+# Cuts the power of the real binary at each sync, and checks the tool itself: docs/internals/crash_states.md.
 # Needs Linux, root and FUSE; the sample succeeds without them. ARGS: more flags, such as "-seed 2".
 .PHONY: crash crash-sample
 crash: build
@@ -209,7 +209,7 @@ maelstrom: build
 	maelstrom/run_maelstrom.sh "$(MAELSTROM)" bin/odradek
 
 # The stream processing library is a module of its own, for Go 1.27. Without cgo, pebble needs no
-# C compiler. docs/streams.md describes these targets.
+# C compiler. docs/develop/streams.md describes these targets.
 STREAMS_GO := GOTOOLCHAIN=go1.27.3 CGO_ENABLED=0 $(GO)
 .PHONY: streams-test streams-verify streams-interop streams-oracle streams-bench streams-rename
 streams-test:
@@ -253,11 +253,11 @@ bench: build
 	$(GO) test ./node/access -run '^$$' -bench Decide
 	$(GO) run ./bench -peer "$(PEER)" -broker "$(BROKER)" -profiles bin/profiles -json bin/bench.json $(ARGS)
 
-# Writes docs/performance.json, its page and its plot: medians of five rounds, beside Apache Kafka.
+# Writes docs/evaluate/performance.json, its page and its plot: medians of five rounds, beside Apache Kafka.
 # Needs 30 GB of disk space, and 70 GB more for the log of 50 GB. Takes more than an hour.
 bench-full: build
 	$(GO) run ./bench -peer "$(if $(PEER),$(PEER),kafka$(comma)kafka-fsync)" -rounds 5 -length 4s -grow 1,10,50 -compact 10000000 \
-		-profiles bin/profiles -json docs/performance.json -page docs/performance.md $(ARGS)
+		-profiles bin/profiles -json docs/evaluate/performance.json -page docs/evaluate/performance.md $(ARGS)
 
 # Measures how long a producer is blocked when the partition's leader is killed, shut down or
 # suspended, in a cluster of three nodes. ARGS: more flags, such as "-rounds 5 -set

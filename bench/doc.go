@@ -2,7 +2,7 @@
 // the same machine and take turns in each measurement. The ratio of their medians is the
 // result.
 //
-//	plan --> brokers --> report --> docs/performance.json --> docs/performance.md and its plot
+//	plan --> brokers --> report --> docs/evaluate/performance.json --> docs/evaluate/performance.md and its plot
 //
 // `make bench` is one short round, and `make bench-full` writes these files. The command in the
 // directory failover measures how long a failed leader blocks a producer.

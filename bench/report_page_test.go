@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-var writeDocs = flag.Bool("write", false, "write docs/performance.md and its plot from docs/performance.json")
+var writeDocs = flag.Bool("write", false, "write docs/evaluate/performance.md and its plot from the JSON file")
 
 func TestPerformancePageShowsTheStoredResults(t *testing.T) {
-	const base = "../docs/performance"
+	const base = "../docs/evaluate/performance"
 	var r report
 	if err := json.Unmarshal([]byte(readText(t, base+".json")), &r); err != nil {
 		t.Fatal(err)
@@ -22,7 +22,8 @@ func TestPerformancePageShowsTheStoredResults(t *testing.T) {
 		}
 	}
 	if readText(t, base+".md") != r.page("performance.svg") || readText(t, base+".svg") != r.plot() {
-		t.Error("docs/performance.md or its plot is out of date: run go test ./bench -run PerformancePage -write")
+		t.Error("docs/evaluate/performance.md or its plot is out of date: run " +
+			"go test ./bench -run PerformancePage -write")
 	}
 }
 

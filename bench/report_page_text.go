@@ -8,7 +8,7 @@ const pageIntroduction = `# Performance
 
 Odradek beside Apache Kafka: [where Kafka is faster](#where-kafka-is-faster),
 [all results](#all-results), and [how to repeat them](#repeat-the-measurements).
-[goals.md](goals.md) has the goals.
+[goals.md](../internals/goals.md) has the goals.
 
 | these figures | |
 |---|---|

@@ -62,5 +62,5 @@
 //	at 1s txn * abort                     open transactions are aborted, and their producers fenced
 //	at 1s on ack:OffsetCommit app kill    the application is killed, and starts again
 //
-// There the triggers are request:API, ack:API and rebalance; see docs/kafkatest.md.
+// There the triggers are request:API, ack:API and rebalance; see docs/develop/kafkatest.md.
 package faults

@@ -154,7 +154,7 @@ func (c loadedCluster) checkSegmentsAreWritten(admin *kadm.Client) error {
 	return err
 }
 
-// The steps are those of docs/quorum.md.
+// The steps are those of docs/operate/quorum.md.
 func TestAControllerJoinsAStaticQuorum(t *testing.T) {
 	c := startLoadedCluster(t)
 	controller := freeAddr(t)

@@ -133,7 +133,7 @@ const (
 )
 
 // Limits on a machine without idle cores. A record takes two requests, and each may wait for a step of 30 ms, as
-// docs/missing.md says. The garbage collector runs beside that step.
+// docs/evaluate/missing.md says. The garbage collector runs beside that step.
 const (
 	maxCPU           = 2 * 2 * 30 * time.Millisecond
 	maxLoadedLatency = 2 * time.Second

@@ -51,7 +51,7 @@ func produceUntilRefused(ctx context.Context, cl *kgo.Client, acknowledged func(
 	}
 }
 
-// The test follows "A topic was deleted by mistake" in docs/recovery.md.
+// The test follows "A topic was deleted by mistake" in docs/operate/recovery.md.
 func TestRecordsOfATopicThatWasDeletedUnderLoadAreRestored(t *testing.T) {
 	c := startCluster(t, 3, append(fastFailureDetection, "log.segment.delete.delay.ms=600000")...)
 	c.create("orders", 2, 2, 1, 2, 3)

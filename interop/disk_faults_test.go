@@ -20,7 +20,7 @@ import (
 )
 
 // In these tests the system calls of the real binary fail or hang. They follow the advice of its messages, and of
-// "A log directory fails", "A disk hangs" and "A disk is full" in docs/recovery.md.
+// "A log directory fails", "A disk hangs" and "A disk is full" in docs/operate/recovery.md.
 
 // mountDisk mounts a disk with faults until the end of the test. Nodes must be created after it.
 func mountDisk(t *testing.T) *fusedisk.Disk {

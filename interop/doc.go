@@ -12,7 +12,7 @@
 //	records_test.go           the records sent, and whether exactly these were read
 //	groups_test.go            consumer groups of all clients during failures; group_members_test.go
 //	queue_test.go             share groups of all clients during kills; queue_workers_test.go
-//	queue_clients_test.go     franz-go's own tests of share groups, and the programs of docs/queues.md
+//	queue_clients_test.go     franz-go's own tests of share groups, and the programs of docs/develop/queues.md
 //	copy_test.go              groups copy a topic in transactions during failures; copy_members_test.go
 //	transactions_test.go      timeouts, restarts, damaged indexes and exhausted epochs of transactions
 //	                          transactions_resume_test.go: a commit by another process, as in Flink;

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// Guarantee T3 of docs/design.md: if all N replicas are in the ISR, N-1 of them can be lost for
+// Guarantee T3 of docs/internals/design.md: if all N replicas are in the ISR, N-1 of them can be lost for
 // good, and the last one still has every acknowledged record. All nodes are also controllers; N-1
 // additional nodes keep the quorum alive.
 func TestTheLastOfNReplicasServesEveryAcknowledgedRecord(t *testing.T) {

@@ -64,7 +64,7 @@ func TestReplicasMoveBetweenDisksUnderLoadAndKill9(t *testing.T) {
 	}
 	c.awaitISR(nil, false)
 
-	// The steps of "Add or empty a disk" in docs/scaling.md.
+	// The steps of "Add or empty a disk" in docs/operate/scaling.md.
 	cordon := []kadm.AlterConfig{{Name: "cordoned.log.dirs", Value: &c.dirs[1]}}
 	altered, err := c.admin.AlterBrokerConfigs(testContext(t), cordon, 1)
 	must(t, err)

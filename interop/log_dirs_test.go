@@ -19,7 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// These tests follow "A log directory fails" and "A disk is full" in docs/recovery.md.
+// These tests follow "A log directory fails" and "A disk is full" in docs/operate/recovery.md.
 
 const (
 	diskTopic      = "disks"

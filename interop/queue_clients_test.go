@@ -49,9 +49,9 @@ func TestWorkersOfTheQueueGuideRetryAFailedJob(t *testing.T) {
 	}
 }
 
-// guideWorker returns the command for a program of docs/queues.md. Its group is named after its language.
+// guideWorker returns the command for a program of docs/develop/queues.md. Its group is named after its language.
 func guideWorker(t *testing.T, language, addr string) []string {
-	page, err := os.ReadFile("../docs/queues.md")
+	page, err := os.ReadFile("../docs/develop/queues.md")
 	must(t, err)
 	_, source, _ := strings.Cut(string(page), "```"+language+"\n")
 	source, _, _ = strings.Cut(source, "```")

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// These tests show the symptoms in docs/recovery.md; recover_test.go goes on with the commands.
+// These tests show the symptoms in docs/operate/recovery.md; recover_test.go goes on with the commands.
 
 // monitored are nodes with the addresses of their /readyz and /metrics.
 type monitored map[*server]string

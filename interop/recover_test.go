@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// These tests follow "Most voters are lost" and "Rebuild the quorum" in docs/recovery.md.
+// These tests follow "Most voters are lost" and "Rebuild the quorum" in docs/operate/recovery.md.
 
 // disaster is a cluster under load, with a group that commits offsets.
 type disaster struct {

@@ -13,7 +13,7 @@ import (
 	"odradek/checker"
 )
 
-// The steps are those of docs/scaling.md. A second topic has enough records that the throttle matters.
+// The steps are those of docs/operate/scaling.md. A second topic has enough records that the throttle matters.
 func TestAFourthNodeReplacesTheFirstUnderLoad(t *testing.T) {
 	const topic = "loaded"
 	c := startCluster(t, 3)

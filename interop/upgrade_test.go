@@ -21,7 +21,7 @@ import (
 	"odradek/node/meta"
 )
 
-// The steps are those of docs/upgrades.md and of docs/recovery.md.
+// The steps are those of docs/operate/upgrades.md and of docs/operate/recovery.md.
 func TestAnUpgradeCanBeUndoneUntilItIsFinalized(t *testing.T) {
 	u := startUpgrade(t, currentBinary(t), nextReleaseBinary(t), meta.LatestLevel, meta.TestLevel)
 	u.upgradeUndoAndFinalize()

@@ -1,5 +1,5 @@
 // Package kafkatest runs a real cluster inside a test process, causes faults in it, and checks whether an
-// application has lost or repeated work. It serves any Kafka client. The guide is docs/kafkatest.md.
+// application has lost or repeated work. It serves any Kafka client. The guide is docs/develop/kafkatest.md.
 //
 //	kafkatest.Seeds(t, kafkatest.VirtualTime, 8, func(t *testing.T, seed uint64) {
 //		cluster := kafkatest.StartCluster(t, 3)

@@ -18,5 +18,5 @@
 //	table.go           writes results.tsv
 //	save.go            writes a patch from the work tree
 //
-// docs/testing.md says how to run mutants, and how to add one.
+// docs/internals/testing.md says how to run mutants, and how to add one.
 package main

@@ -30,7 +30,7 @@ func loadAll(t *testing.T) []*mutant {
 func TestEveryPatchApplies(t *testing.T) {
 	for _, m := range loadAll(t) {
 		if _, err := writeOverlay(m.patch, t.TempDir()); err != nil {
-			t.Errorf("%s: %v. docs/testing.md says how to update a mutant", patchPath(m.name), err)
+			t.Errorf("%s: %v. docs/internals/testing.md says how to update a mutant", patchPath(m.name), err)
 		}
 	}
 }

@@ -29,5 +29,5 @@
 //	extremes    tests with the limits of every setting
 //	hostile     a client that sends malformed and oversized requests
 //
-// docs/testing.md describes how to use the simulator, and how to add to it.
+// docs/internals/testing.md describes how to use the simulator, and how to add to it.
 package sim

@@ -1,5 +1,5 @@
 // Package streams is a library for stream processing on Odradek or Apache Kafka: typed streams and
-// tables, windows, joins, recoverable state, and exactly-once processing. docs/streams.md in the
+// tables, windows, joins, recoverable state, and exactly-once processing. docs/develop/streams.md in the
 // repository is the guide.
 //
 //	Topic --App.Stream--> Stream --Fold, ToTable--> Table --Changes--> Stream --To--> Topic

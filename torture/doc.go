@@ -1,5 +1,5 @@
 // Package torture tests a running cluster that speaks Kafka's protocol. It is the command "odradek torture", which
-// docs/torture.md describes, and the load of the fault tests in package interop.
+// docs/evaluate/torture.md describes, and the load of the fault tests in package interop.
 //
 //	Start ------> AwaitRecovery ------> Follow ----------> Finish ------------> Close
 //	topics,       each workload         a plan of faults,  heal, stop, read     delete topics

@@ -9,7 +9,7 @@ import (
 
 // violation is a way in which the proxy breaks a promise.
 type violation struct {
-	promise      string // as docs/torture.md words it
+	promise      string // as docs/evaluate/torture.md words it
 	name         string
 	workloads    string // it gets a run with each of them
 	newHandler   func() handler
@@ -28,7 +28,7 @@ type promise struct {
 }
 
 func documentedPromises(t *testing.T) map[string]promise {
-	guide, err := os.ReadFile("../docs/torture.md")
+	guide, err := os.ReadFile("../docs/evaluate/torture.md")
 	must(t, err)
 	_, table, _ := strings.Cut(string(guide), "| promise | workloads | anomaly |\n|---|---|---|\n")
 	table, _, _ = strings.Cut(table, "\n\n")
@@ -49,7 +49,7 @@ func TestEachPromiseOfTheGuideHasAViolation(t *testing.T) {
 	for _, v := range violations() {
 		broken[v.promise] = append(broken[v.promise], strings.Fields(v.workloads)...)
 		if _, isDocumented := promises[v.promise]; !isDocumented {
-			t.Errorf("docs/torture.md lacks the promise %q", v.promise)
+			t.Errorf("docs/evaluate/torture.md lacks the promise %q", v.promise)
 		}
 	}
 	withoutPromise := WorkloadNames()
@@ -62,6 +62,6 @@ func TestEachPromiseOfTheGuideHasAViolation(t *testing.T) {
 		}
 	}
 	if len(withoutPromise) > 0 {
-		t.Errorf("docs/torture.md has no promise of the workloads %v", withoutPromise)
+		t.Errorf("docs/evaluate/torture.md has no promise of the workloads %v", withoutPromise)
 	}
 }

@@ -57,4 +57,4 @@ jobs:
         if: always() && matrix.target == 'explore'
         with:
           name: search-record
-          path: docs/search.txt
+          path: docs/evaluate/search.txt

@@ -1,5 +1,5 @@
 # Publishes a tag such as v1.2.0 or v1.2.0-rc1: archives and Debian packages as a release, and the
-# image as ghcr.io/OWNER/REPOSITORY:1.2.0. docs/deploy.md has the steps.
+# image as ghcr.io/OWNER/REPOSITORY:1.2.0. docs/operate/deploy.md has the steps.
 name: release
 
 on:

@@ -1,4 +1,4 @@
-# Runs a million seeds of the simulator in 250 jobs. docs/testing.md says what that costs.
+# Runs a million seeds of the simulator in 250 jobs. docs/internals/testing.md says what that costs.
 name: sweep
 
 on:

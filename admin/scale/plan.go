@@ -143,7 +143,7 @@ func (l *Layout) checkMove(m planner.Move) error {
 	switch {
 	case isCopied && l.partitions[partitionOf(m)].Leader < 0:
 		return fmt.Errorf("%s cannot be copied, because it has no leader. Start one of the brokers %v. "+
-			"If they or their disks are lost, see docs/recovery.md, or delete the topic", m, m.Replicas)
+			"If they or their disks are lost, see docs/operate/recovery.md, or delete the topic", m, m.Replicas)
 	case isCopied && len(m.Replicas) < minISR:
 		return fmt.Errorf(
 			"topic %s has min.insync.replicas=%d and only %d replicas, so producers would fail while it is "+

@@ -17,7 +17,7 @@ import (
 	"odradek/node/logdir"
 )
 
-// adoptCmd converts the directories of a stopped node from Kafka to Odradek, or back (docs/adopt.md).
+// adoptCmd converts the directories of a stopped node from Kafka to Odradek, or back (docs/operate/adopt.md).
 type adoptCmd struct {
 	Config   string   `help:"The server.properties file of this node." type:"existingfile" required:""`
 	Override []string `help:"Property that overrides the file, as for serve. Repeatable." placeholder:"KEY=VALUE" sep:"none"`
@@ -29,7 +29,7 @@ type adoptCmd struct {
 func (*adoptCmd) Help() string {
 	return "Stop all nodes of the cluster cleanly, run the command on each, and start them all: Kafka and Odradek " +
 		"cannot be in one cluster. No record is copied. After an interruption, repeat the command, with or without " +
-		"--undo. See docs/adopt.md."
+		"--undo. See docs/operate/adopt.md."
 }
 
 // Run converts the node.
@@ -147,7 +147,7 @@ func refuseInterruptedAdoption(b *config.Broker) error {
 func refuseKafkaFiles(b *config.Broker) error {
 	state, err := runOnFiles(func(t *env.Task) (adopt.State, error) { return adopt.ReadState(t, b) })
 	if err == nil && state == adopt.OfKafka {
-		return errors.New(`the node has the files of Kafka: run "odradek adopt" first (docs/adopt.md)`)
+		return errors.New(`the node has the files of Kafka: run "odradek adopt" first (docs/operate/adopt.md)`)
 	}
 	return refuseInterruptedAdoption(b)
 }

@@ -12,7 +12,7 @@ import (
 	"odradek/node/tier/bucket"
 )
 
-// backupCmd holds the commands for the backup in an object store (docs/backup.md).
+// backupCmd holds the commands for the backup in an object store (docs/operate/backup.md).
 type backupCmd struct {
 	Flush  backupFlushCmd  `cmd:"" help:"Upload now, and wait until the backup has all that is committed."`
 	List   backupListCmd   `cmd:"" help:"List the times to which a cluster or a topic can be restored. Needs no cluster."`

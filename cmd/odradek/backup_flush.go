@@ -84,7 +84,7 @@ func (c *backupFlushCmd) flushBrokers(cl *kgo.Client) ([]admin.Backup, error) {
 		}
 		if b.Err == nil && b.Status == nil {
 			return nil, fmt.Errorf("broker %d has no object store. Set odradek.remote.url on all nodes: "+
-				"see docs/tiered_storage.md", b.Broker)
+				"see docs/operate/tiered_storage.md", b.Broker)
 		}
 	}
 	return backups, nil

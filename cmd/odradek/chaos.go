@@ -24,7 +24,7 @@ type chaosCmd struct {
 // Help returns the text of --help above the flags.
 func (*chaosCmd) Help() string {
 	return `The cluster must run with "odradek dev --faults" or "odradek dev --chaos SEED". The exit status is 1 if a
-check finds a wrong result, and 2 if a command cannot be carried out. See docs/kafkatest.md.`
+check finds a wrong result, and 2 if a command cannot be carried out. See docs/develop/kafkatest.md.`
 }
 
 // Exit codes of the chaos command besides 0.

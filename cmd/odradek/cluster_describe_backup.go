@@ -68,11 +68,11 @@ func storeProblems(backups []admin.Backup) (all []problem) {
 		}
 		if reason := b.Status.Failure; reason != "" {
 			unusable = problem{fmt.Sprintf("Broker %d cannot use the object store: %s", b.Broker, reason),
-				"Records stay on the disks until it works: see docs/tiered_storage.md."}
+				"Records stay on the disks until it works: see docs/operate/tiered_storage.md."}
 		}
 		if n := b.Status.DamagedRanges; n > 0 {
 			damage = problem{fmt.Sprintf("The object store has missing or damaged records, in %d ranges", n),
-				"See docs/backup.md. This lists them: odradek backup verify URL"}
+				"See docs/operate/backup.md. This lists them: odradek backup verify URL"}
 		}
 		for _, p := range slices.Backward(b.Status.Partitions) {
 			if p.HasFailed {

@@ -20,7 +20,7 @@ import (
 	"odradek/cmd/odradek/internal/console"
 )
 
-// moveFlags are the flags of the commands that move replicas. docs/scaling.md is their guide.
+// moveFlags are the flags of the commands that move replicas. docs/operate/scaling.md is their guide.
 type moveFlags struct {
 	cluster.Flags
 	Throttle    console.Bytes `help:"Bytes per second that a broker sends, and receives, for moves; 0 for no limit." default:"50MiB" placeholder:"SIZE"`

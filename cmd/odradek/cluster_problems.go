@@ -39,7 +39,7 @@ func printProblems(w io.Writer, s clusterState) {
 func (s clusterState) quorumProblems() (all []problem) {
 	if s.quorum == nil {
 		return []problem{{"The metadata quorum could not be described",
-			"Start a majority of the voters. If most are lost, see docs/recovery.md."}}
+			"Start a majority of the voters. If most are lost, see docs/operate/recovery.md."}}
 	}
 	p := s.quorum.Topics[0].Partitions[0]
 	for _, v := range p.CurrentVoters {
@@ -84,10 +84,10 @@ func (s clusterState) brokerProblems() (all []problem) {
 			switch {
 			case dir.Err != nil:
 				add(id, "has the offline log directory "+dir.Path,
-					"Repair or replace the disk, and restart node %d: see docs/recovery.md.")
+					"Repair or replace the disk, and restart node %d: see docs/operate/recovery.md.")
 			case dir.TotalBytes > 0 && dir.UsableBytes >= 0 && dir.UsableBytes < minFreeBytes:
 				add(id, fmt.Sprintf("has only %v for records in %s", console.Bytes(dir.UsableBytes), dir.Path),
-					"A full disk takes no records. Make room on node %d: see docs/recovery.md.")
+					"A full disk takes no records. Make room on node %d: see docs/operate/recovery.md.")
 			case dir.IsCordoned && !storage.IsCordoned():
 				add(id, "has the cordoned log directory "+dir.Path,
 					`Empty it with "odradek cluster balance --execute", or delete cordoned.log.dirs of broker %d.`)
@@ -119,7 +119,7 @@ var topicChecks = []struct {
 	applies func(topicFacts) bool
 }{
 	{problem{"has partitions without a leader, although their brokers run",
-		"See docs/recovery.md for what %s may have lost. Then run: odradek cluster elect-leaders"},
+		"See docs/operate/recovery.md for what %s may have lost. Then run: odradek cluster elect-leaders"},
 		func(t topicFacts) bool { return t.lacksCandidate }},
 	{problem{"has one replica, which is lost with its disk", "Run: odradek topic alter %s --replication-factor 2"},
 		func(t topicFacts) bool { return t.factor == 1 && t.brokers > 1 }},

@@ -24,8 +24,8 @@ import (
 	"odradek/node/recovery"
 )
 
-// recoverCmd rebuilds the metadata quorum from the files of stopped nodes (docs/recovery.md). It sends no request,
-// so it needs no credentials, but the permission to write the node's directories.
+// recoverCmd rebuilds the metadata quorum from the files of stopped nodes (docs/operate/recovery.md). It sends no
+// request, so it needs no credentials, but the permission to write the node's directories.
 type recoverCmd struct {
 	Config   string   `help:"The server.properties file of this node, as for serve." type:"existingfile"`
 	Override []string `help:"Property that overrides the file, as for serve. Repeatable." placeholder:"KEY=VALUE" sep:"none"`
@@ -49,9 +49,9 @@ type recoverCmd struct {
 func (*recoverCmd) Help() string {
 	return "Stop all nodes first. Without --save and --join, the command compares the copies of the metadata, prints " +
 		"what it will use and what may be missing, and after a confirmation makes this controller the only voter. " +
-		"It deletes no file, and can be repeated after an interruption. See docs/recovery.md.\n\n" +
+		"It deletes no file, and can be repeated after an interruption. See docs/operate/recovery.md.\n\n" +
 		"With --from URL, partitions without a surviving replica continue with what the object store has, also " +
-		"if all nodes are empty. See docs/tiered_storage.md."
+		"if all nodes are empty. See docs/operate/tiered_storage.md."
 }
 
 // Run carries out one of the three steps.

@@ -21,7 +21,7 @@ import (
 	"odradek/node/wire"
 )
 
-// clusterUpgradeCmd finalizes an upgrade: it raises the level of odradek.version. See docs/upgrades.md.
+// clusterUpgradeCmd finalizes an upgrade: it raises the level of odradek.version. See docs/operate/upgrades.md.
 type clusterUpgradeCmd struct {
 	cluster.Flags
 	Level  *int16 `help:"Level of odradek.version to finalize. Default: the highest that a node supports."`

@@ -102,7 +102,7 @@ func checkVolume(b *config.Broker) error {
 	err := statMetaProperties(dir)
 	if b.IsController() && b.HasDynamicQuorum() && errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s is not formatted: set KAFKA_CONTROLLER_QUORUM_VOTERS, or run \"odradek format\" once, "+
-			"see docs/deploy.md", dir)
+			"see docs/operate/deploy.md", dir)
 	}
 	return nil
 }

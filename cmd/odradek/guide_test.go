@@ -74,7 +74,7 @@ func TestGuides(t *testing.T) {
 }
 
 // pagesWithOwnTests need other programs. Their commands are run by the tests of the modules streams/verify and deploy.
-var pagesWithOwnTests = []string{"docs/streams.md", "docs/deploy.md"}
+var pagesWithOwnTests = []string{"docs/develop/streams.md", "docs/operate/deploy.md"}
 
 func TestEachCommandOfTheGuidesIsInAScript(t *testing.T) {
 	scripts, _ := filepath.Glob("testdata/guides/*.txtar")
@@ -90,7 +90,7 @@ func TestEachCommandOfTheGuidesIsInAScript(t *testing.T) {
 			prefixes[name] = append(prefixes[name], match[2])
 		}
 	}
-	pages, _ := fs.Glob(os.DirFS(repository), "docs/*.md")
+	pages, _ := fs.Glob(os.DirFS(repository), "docs/*/*.md")
 	for _, name := range append(pages, "README.md", "maelstrom/README.md") {
 		p, err := readPage(name)
 		if err != nil {

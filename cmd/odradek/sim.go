@@ -61,7 +61,7 @@ Examples:
   odradek sim --seed 0 --plan 'at 1s node 0 power-cut 200ms'
   odradek sim --seeds 0..1000 --shard 3/20 --keep-going --junit seeds.xml
 
-Campaigns (T1 to T3 are the guarantees in docs/design.md):
+Campaigns (T1 to T3 are the guarantees in docs/internals/design.md):
 
 ` + campaign.Describe() + `
 

@@ -64,7 +64,7 @@ var tortureFlagGroups = []kong.Group{
 func (*tortureCmd) Help() string {
 	return `Clients write and read topics of their own, through faults if you name any. Then everything is
 read again, and the history is checked: no acknowledged record or offset may be lost, repeated or reordered. See
-docs/torture.md.
+docs/evaluate/torture.md.
 
 Examples:
 

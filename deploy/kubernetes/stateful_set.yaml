@@ -1,4 +1,4 @@
-# Three nodes, each broker and controller. Needs Kubernetes 1.28 or later. See docs/deploy.md.
+# Three nodes, each broker and controller. Needs Kubernetes 1.28 or later. See docs/operate/deploy.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -1,4 +1,4 @@
-// Package monitoring has a compose file, dashboards and alert rules. docs/metrics.md describes them.
+// Package monitoring has a compose file, dashboards and alert rules. docs/reference/metrics.md describes them.
 //
 //	three nodes --/metrics--> Prometheus (prometheus.yml, alerts.yml) --> Grafana (dashboards)
 //

@@ -16,7 +16,7 @@ type document struct{ path, text string }
 // readDocuments returns the documents in docs and in the root. The changelog is left out: it names
 // paths of earlier releases.
 func readDocuments(root string) (documents []document, err error) {
-	paths, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
+	paths, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
 	if err != nil {
 		return nil, fmt.Errorf("house: %w", err)
 	}

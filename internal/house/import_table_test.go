@@ -13,21 +13,21 @@ import (
 	"testing"
 )
 
-var writeImportTable = flag.Bool("write", false, "write the imports and the order of the packages in docs/design.md")
+var writeImportTable = flag.Bool("write", false, "write the table of packages in docs/internals/design.md")
 
 const importTableHead = "| package | contents | imports |\n|---|---|---|\n"
 
 // The first two columns of the table are written by hand. The third one and the order of the rows
 // follow from the code.
 func TestImportTableOfTheDesignPageIsCurrent(t *testing.T) {
-	const designPage = "../../docs/design.md"
+	const designPage = "../../docs/internals/design.md"
 	page, err := os.ReadFile(designPage)
 	if err != nil {
 		t.Fatal(err)
 	}
 	before, rest, found := strings.Cut(string(page), importTableHead)
 	if !found {
-		t.Fatalf("docs/design.md has no table that begins with\n%s", importTableHead)
+		t.Fatalf("docs/internals/design.md has no table that begins with\n%s", importTableHead)
 	}
 	rows, after, _ := strings.Cut(rest, "\n\n")
 	repository := os.DirFS("../..")
@@ -40,7 +40,7 @@ func TestImportTableOfTheDesignPageIsCurrent(t *testing.T) {
 			t.Fatal(err)
 		}
 	case string(page) != want:
-		t.Error("docs/design.md is out of date: run go test ./internal/house -run ImportTable -write")
+		t.Error("docs/internals/design.md is out of date: run go test ./internal/house -run ImportTable -write")
 	}
 }
 
@@ -96,7 +96,7 @@ func (table importTable) readImports(t *testing.T, repository fs.FS) {
 		for _, dir := range importedDirs(t, repository, name) {
 			to := table.rowOf(dir)
 			if to == nil {
-				return fmt.Errorf("%s imports %s: add a row for it to the table in docs/design.md", name, dir)
+				return fmt.Errorf("%s imports %s: add a row for it to the table in docs/internals/design.md", name, dir)
 			}
 			if to != from && !slices.Contains(from.imports, to) {
 				from.imports = append(from.imports, to)

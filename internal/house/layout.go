@@ -2,7 +2,7 @@ package house
 
 import "strings"
 
-// packageRoots are the packages of docs/design.md; each may have packages below it.
+// packageRoots are the packages of docs/internals/design.md; each may have packages below it.
 var packageRoots = []string{
 	"cmd/odradek",
 	"node/assert",

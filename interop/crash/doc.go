@@ -1,4 +1,5 @@
-// Command crash cuts the power of real odradek processes at each of their syncs. docs/crash_states.md is the guide.
+// Command crash cuts the power of real odradek processes at each of their syncs.
+// docs/internals/crash_states.md is the guide.
 //
 //	script --> odradek on a fusedisk --> recording: file operations and promises, in one order
 //	                                         |  before each sync: all lost, all kept, mixtures

@@ -17,7 +17,7 @@ import (
 	"odradek/kafkatest/examples"
 )
 
-// seeds is the number of seeds in the first test of docs/kafkatest.md.
+// seeds is the number of seeds in the first test of docs/develop/kafkatest.md.
 const seeds = 12
 
 type application func(context.Context, *kafkatest.Cluster) error

@@ -17,7 +17,7 @@ import (
 	"odradek/kafkatest"
 )
 
-// guideSeeds is the number of seeds in the first test of docs/kafkatest.md.
+// guideSeeds is the number of seeds in the first test of docs/develop/kafkatest.md.
 const guideSeeds = 12
 
 // scenario is a test of an application.

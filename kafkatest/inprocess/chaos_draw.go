@@ -21,7 +21,8 @@ const (
 )
 
 // drawChaos draws the plan of a round. Consecutive seeds or rounds take the themes in turn. No fault loses synced
-// data, so the cluster keeps every record that was acknowledged with acks=all (guarantee T1 in docs/design.md).
+// data, so the cluster keeps every record that was acknowledged with acks=all (guarantee T1 in
+// docs/internals/design.md).
 func drawChaos(seed, round uint64, nodes int) faults.Plan {
 	count := uint64(len(themes))
 	d := &draw{rng: rand.New(rand.NewPCG(seed, round)), nodes: nodes, turn: (seed + round) / count, first: firstFault}

@@ -53,7 +53,7 @@ func (a *Authorizer) Authorize(from wire.Sender, req kmsg.Request) wire.Authoriz
 // of the authorizer.
 //
 // Changes of ACLs are enforced in report-only mode, too: no client depends on them yet. That prevents
-// mistakes, not attacks (see docs/acls.md).
+// mistakes, not attacks (see docs/operate/acls.md).
 func (a *Authorizer) Permissions(from wire.Sender, key int16) wire.Permissions {
 	enforced := !a.ReportOnly || key == int16(kmsg.CreateACLs) || key == int16(kmsg.DeleteACLs)
 	a.client = client{a.metadata, a, from, key, enforced}

@@ -1,6 +1,6 @@
 // Package adopt takes over the directories of a stopped Apache Kafka node, and gives them back. It is the logic of
-// "odradek adopt"; docs/adopt.md is the guide. Segments, indexes and producer snapshots are the same for both, and are
-// neither copied nor changed. The package translates the rest:
+// "odradek adopt"; docs/operate/adopt.md is the guide. Segments, indexes and producer snapshots are the same for
+// both, and are neither copied nor changed. The package translates the rest:
 //
 //	Kafka                                      Odradek
 //	*-offset-checkpoint of a log directory     recovery-point, cleaner-checkpoint and adopted-segments of each log

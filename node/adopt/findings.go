@@ -47,11 +47,11 @@ var (
 	delegationTokens = newFinding(Lost, "delegation tokens, of the owners",
 		"Give the clients that use them SCRAM users first.")
 	ignoredConfig = newFinding(Lost, "dynamic configs are kept, but have no effect",
-		"Check that you can do without them; see docs/configuration.md.")
+		"Check that you can do without them; see docs/reference/configuration.md.")
 	streamsGroups = newFinding(Note, "streams groups (KIP-1071) are enabled, and Odradek has none",
 		"If kafka-groups --list shows any, restart these applications with group.protocol=classic first.")
 	withoutELR = newFinding(Note, "eligible leader replicas (KIP-966) stay off",
-		"The guarantees in docs/design.md need them: "+
+		"The guarantees in docs/internals/design.md need them: "+
 			"kafka-features upgrade --feature eligible.leader.replicas.version=1")
 	noEligibleReplica = newFinding(Note, "partitions have no replica that is known to be complete, such as",
 		`They stay offline until you run "odradek cluster elect-leaders".`)

@@ -12,10 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-var writePage = flag.Bool("write", false, "write the tables of docs/configuration.md")
+var writePage = flag.Bool("write", false, "write the tables of docs/reference/configuration.md")
 
 func TestThePageListsAllKeys(t *testing.T) {
-	const path, marker = "../../docs/configuration.md", "<!-- generated from here on -->\n"
+	const path, marker = "../../docs/reference/configuration.md", "<!-- generated from here on -->\n"
 	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +27,7 @@ func TestThePageListsAllKeys(t *testing.T) {
 	if *writePage {
 		err = os.WriteFile(path, []byte(introduction+marker+want), 0o644)
 	} else if got != want {
-		t.Error("docs/configuration.md is out of date: run go test ./node/config -run ThePage -write")
+		t.Error("docs/reference/configuration.md is out of date: run go test ./node/config -run ThePage -write")
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -114,7 +114,8 @@ var builtInClass = regexp.MustCompile(`^org\.apache\.kafka\.common\.security\.[a
 func (s Security) CheckClasses(keys ...TextKey) error {
 	for _, key := range keys {
 		if class := s.Text(key); class != "" && !builtInClass.MatchString(class) {
-			return fmt.Errorf("%s is %s, and Odradek cannot run Java classes: remove the setting, see docs/security.md",
+			return fmt.Errorf("%s is %s, and Odradek cannot run Java classes: remove the setting, "+
+				"see docs/operate/security.md",
 				key, class)
 		}
 	}

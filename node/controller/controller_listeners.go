@@ -74,7 +74,7 @@ func (c *Controller) DirOffline(dir, reason string) {
 	}
 	c.Out.Advisef(env.Advice{Action: env.RestartNode, Path: dir}, env.Warn,
 		"the node serves its other log directories. To use %s again, repair or replace its disk "+
-			"and restart the node; or remove it from log.dirs (docs/recovery.md)", dir)
+			"and restart the node; or remove it from log.dirs (docs/operate/recovery.md)", dir)
 	c.registration.reportOfflineDirs()
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 // FinalizedLevel writes the finalized level of meta.LevelFeature into meta.properties of all directories, so that
-// older binaries refuse them. It is the last step of an upgrade (docs/upgrades.md):
+// older binaries refuse them. It is the last step of an upgrade (docs/operate/upgrades.md):
 //
 //	UpdateFeatures -> all nodes support the level -> record -> on each node: Update -> meta.properties
 type FinalizedLevel struct {

@@ -33,7 +33,7 @@ func (s *Set) RefuseKafkaData(t *env.Task) error {
 				return fmt.Errorf("log directory %s has data of Apache Kafka (%s), which was not adopted. "+
 					"Its files were not changed. "+
 					`Stop Kafka on all nodes, and run "odradek adopt --config FILE" on each; `+
-					"in a container set ODRADEK_ADOPT=true (docs/adopt.md)", dir, name)
+					"in a container set ODRADEK_ADOPT=true (docs/operate/adopt.md)", dir, name)
 			}
 		}
 	}

@@ -80,7 +80,7 @@ func (s *Set) UseNextMetadataDir() {
 	next := slices.Collect(s.online())[0]
 	s.node.Out.Logf(env.Warn, "the metadata log is in the offline directory %s. "+
 		"The node copies it from the controllers to %s. "+
-		"If it was a voter, the quorum has one voter less until the disk is back (docs/recovery.md)",
+		"If it was a voter, the quorum has one voter less until the disk is back (docs/operate/recovery.md)",
 		s.metadataDir.Path, next.Path)
 	s.metadataDir = Dir{Path: next.Path, ID: next.ID}
 }

@@ -36,7 +36,7 @@ func (s *Set) IsOffline(dir string) bool { return s.offline[dir] }
 func (s *Set) CheckAnyOnline() error {
 	if len(s.offline) == len(s.node.Config.LogDirs) {
 		return fmt.Errorf("all log directories are offline: %s. To run again, repair or replace the disks, "+
-			"and start the node (docs/recovery.md)", strings.Join(s.failures, "; "))
+			"and start the node (docs/operate/recovery.md)", strings.Join(s.failures, "; "))
 	}
 	return nil
 }
@@ -77,7 +77,8 @@ func (s *Set) FindAbsent() []env.UUID {
 	case len(withReplicas) > 0 && len(s.dirs)+len(b.LogDirs) > 2:
 		s.node.Out.Logf(env.Error, "log directories with the ids %v have replicas of this broker, and are missing. "+
 			"These replicas are copied from their leaders. A partition without a leader stays offline. "+
-			"If a disk is only not mounted, stop the node, mount it and start again (docs/recovery.md)", withReplicas)
+			"If a disk is only not mounted, stop the node, mount it and start again (docs/operate/recovery.md)",
+			withReplicas)
 	}
 	return absent
 }

@@ -12,7 +12,7 @@ import (
 const LevelFeature = "odradek.version"
 
 // Level is a level of LevelFeature. A binary reads all levels up to its LatestLevel. It writes nothing that a binary
-// of the finalized level cannot read, so that it can be replaced by that one. See docs/upgrades.md.
+// of the finalized level cannot read, so that it can be replaced by that one. See docs/operate/upgrades.md.
 type Level int16
 
 // The levels. A release that adds a format adds a level.

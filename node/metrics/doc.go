@@ -5,5 +5,5 @@
 //
 // families.go lists all metrics. To add one, declare it there, add its sample in the file metrics.go of the package
 // that has the value, and add the action that changes it to sim/scenario/metrics_actions_test.go. Then write the table
-// in docs/metrics.md: go test ./node/metrics -write
+// in docs/reference/metrics.md: go test ./node/metrics -write
 package metrics

@@ -74,10 +74,10 @@ func TestMeasuringCostsNoAllocation(t *testing.T) {
 	}
 }
 
-var write = flag.Bool("write", false, "write the table in docs/metrics.md")
+var write = flag.Bool("write", false, "write the table in docs/reference/metrics.md")
 
 func TestThePageListsAllMetrics(t *testing.T) {
-	const page, header = "../../docs/metrics.md", "| name | labels | meaning |\n|---|---|---|\n"
+	const page, header = "../../docs/reference/metrics.md", "| name | labels | meaning |\n|---|---|---|\n"
 	text, err := os.ReadFile(page)
 	want, _, _ := strings.Cut(string(text), header)
 	want += header

@@ -95,7 +95,8 @@ func (f *founder) explainWait(out *env.Outbox) {
 		case id == f.peers.self.ID:
 		case received && !h.hello.empty:
 			out.Logf(env.Warn, "node %d has files of Odradek that are older than the metadata of Kafka on this node: "+
-				`stop it, run "odradek adopt --undo" and then "odradek adopt" there, and start it (docs/adopt.md)`, id)
+				`stop it, run "odradek adopt --undo" and then "odradek adopt" there, and start it `+
+				`(docs/operate/adopt.md)`, id)
 		case f.candidate.Offset > 0 && (!received || !slices.Equal(h.hello.voterIDs, ids)):
 			out.Logf(env.Warn, "the first start after an adoption needs all voters %v, and node %d has not answered, "+
 				`or has other voters. Stop Kafka there, run "odradek adopt" and start it: Kafka and Odradek cannot `+

@@ -1,5 +1,5 @@
 // Package recovery rebuilds the metadata quorum from the files that survive, after a majority of the voters
-// has lost its storage. It is the logic of "odradek cluster recover"; docs/recovery.md is the guide. Kafka
+// has lost its storage. It is the logic of "odradek cluster recover"; docs/operate/recovery.md is the guide. Kafka
 // has no such command. All nodes are stopped meanwhile.
 //
 //	files of each node --Read--> Survey --Encode, Decode--> the surveys of all nodes, on one controller

@@ -30,5 +30,5 @@
 //
 // A Replica (replica.go) is in one state of its lifecycle (lifecycle.go), and has a set of
 // background jobs (jobs.go). A replica with missing or damaged records is repaired (repair.go) or
-// replaced (damaged_log.go); docs/design.md says when.
+// replaced (damaged_log.go); docs/internals/design.md says when.
 package replicas

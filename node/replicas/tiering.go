@@ -238,7 +238,7 @@ func (w *warnings) add(r *Replica, err error) {
 	default:
 		advice = "If this lasts, put the object back, or give up its records with kafka-delete-records"
 	}
-	s.Out.Logf(env.Warn, "%s: %v. %s (docs/tiered_storage.md)", r.files.name, err, advice)
+	s.Out.Logf(env.Warn, "%s: %v. %s (docs/operate/tiered_storage.md)", r.files.name, err, advice)
 }
 
 // logOf returns a version of a replica's remote log. t is nil for a reader that does not wait.

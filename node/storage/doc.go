@@ -79,6 +79,6 @@
 // # Where to start reading
 //
 // Log (log.go), the offsets and their invariants (flusher.go), appending (log_append.go), Open
-// (log_open.go). The files of a part begin with its name. docs/design.md describes all files on
-// disk, and docs/compaction.md the cleaner.
+// (log_open.go). The files of a part begin with its name. docs/internals/design.md describes all files on
+// disk, and docs/develop/compaction.md the cleaner.
 package storage

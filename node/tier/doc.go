@@ -1,5 +1,5 @@
-// Package tier keeps records of partitions in an object store (tiered storage, KIP-405). docs/tiered_storage.md is
-// the guide, tla/TieredStorage.tla the model.
+// Package tier keeps records of partitions in an object store (tiered storage, KIP-405).
+// docs/operate/tiered_storage.md is the guide, tla/TieredStorage.tla the model.
 //
 // The metadata have one meta.RemoteLog for each partition. It names the root of a tree of immutable objects, in which
 // each object has the checksums of those below it:

@@ -9,7 +9,7 @@ import (
 
 // accessRule is one condition for a request, or one change of its response.
 type accessRule struct {
-	text  string // for the table in docs/acls.md
+	text  string // for the table in docs/operate/acls.md
 	apply func(*Authorization)
 }
 

@@ -138,14 +138,15 @@ func TestRulesChangeNoRequestAndAcceptAll(t *testing.T) {
 }
 
 func TestTheProtocolPageOfACLsListsTheseRules(t *testing.T) {
-	const page, begin, end = "../../docs/acls.md", "<!-- rules -->\n", "<!-- end -->"
+	const page, begin, end = "../../docs/operate/acls.md", "<!-- rules -->\n", "<!-- end -->"
 	old, err := os.ReadFile(page)
 	before, rest, _ := strings.Cut(string(old), begin)
 	table, after, _ := strings.Cut(rest, end)
 	if err == nil && *writePage {
 		err = os.WriteFile(page, []byte(before+begin+rulesTable()+end+after), 0o644)
 	} else if table != rulesTable() {
-		t.Error("docs/acls.md differs from the access rules; write it: go test ./node/wire -run ProtocolPage -write")
+		t.Error("docs/operate/acls.md differs from the access rules; write it: " +
+			"go test ./node/wire -run ProtocolPage -write")
 	}
 	if err != nil {
 		t.Fatal(err)

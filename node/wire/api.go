@@ -18,7 +18,8 @@ import (
 //     AnyBroker, PartitionLeader: a file node/broker/api_*.go, which registers the handler.
 //     Coordinator: node/group or node/txn, with a case in Coordinator.Handle.
 //     Controller: node/meta, with a case in node/controller/active/decide.go.
-//  3. Write the tables in docs/protocol.md and docs/acls.md: go test ./node/wire -run ProtocolPage -write
+//  3. Write the tables in docs/reference/protocol.md and docs/operate/acls.md:
+//     go test ./node/wire -run ProtocolPage -write
 type API struct {
 	Key       kmsg.Key
 	Min, Max  int16 // versions that ApiVersions lists: those of Apache Kafka 4.4.0

@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-var writePage = flag.Bool("write", false, "write the tables of docs/protocol.md")
+var writePage = flag.Bool("write", false, "write the tables of docs/reference/protocol.md")
 
-const protocolPage = "../../docs/protocol.md"
+const protocolPage = "../../docs/reference/protocol.md"
 
 // The tables of the page are between comments with their names.
 func TestTheProtocolPageListsTheseAPIs(t *testing.T) {
@@ -28,7 +28,7 @@ func TestTheProtocolPageListsTheseAPIs(t *testing.T) {
 		return
 	}
 	if !*writePage {
-		t.Fatal("docs/protocol.md differs from the APIs of this package; write it: " +
+		t.Fatal("docs/reference/protocol.md differs from the APIs of this package; write it: " +
 			"go test ./node/wire -run ProtocolPage -write")
 	}
 	if err := os.WriteFile(protocolPage, []byte(page), 0o644); err != nil {
@@ -40,7 +40,7 @@ func replaceTable(t *testing.T, page, name string, rows []*API) string {
 	before, rest, ok := strings.Cut(page, "<!-- "+name+" -->\n")
 	_, after, ended := strings.Cut(rest, "<!-- end -->")
 	if !ok || !ended {
-		t.Fatalf("docs/protocol.md has no table %s", name)
+		t.Fatalf("docs/reference/protocol.md has no table %s", name)
 	}
 	table := "| API | key | versions | handled by | names and ids |\n|---|---|---|---|---|\n"
 	for _, a := range rows {

@@ -27,7 +27,7 @@ const (
 	ExceedOutsideISR Campaign = "exceed-outside-isr"
 )
 
-// All lists the campaigns. T1 to T3 are the guarantees of docs/design.md: the faults are all that a guarantee
+// All lists the campaigns. T1 to T3 are the guarantees of docs/internals/design.md: the faults are all that a guarantee
 // allows, and no committed record may be lost. The last two exceed the guarantees. They test the checkers:
 // records must be lost.
 var All = []struct {

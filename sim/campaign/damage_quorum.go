@@ -41,7 +41,7 @@ func quorumPlan(rng *rand.Rand, k Params) (plan faults.Plan) {
 // quorumKeepsAll reports whether the quorum loses no committed entry if a fault damages the
 // metadata log of a voter. This holds if all other voters have the same log, which contains
 // every entry of the damaged one, and if the damaged voter has not voted in a later term. Then
-// it does no harm if it votes with an older copy and no leader notices (docs/quorum.md). While
+// it does no harm if it votes with an older copy and no leader notices (docs/operate/quorum.md). While
 // the voter runs, only its quorum-state may be damaged, because the process writes that file
 // again. Entries that a process appends to a deleted or replaced log are gone when the process
 // ends.

@@ -14,7 +14,7 @@ import (
 	"odradek/sim/world"
 )
 
-// Disaster destroys the metadata quorum during the workload, and then follows docs/recovery.md:
+// Disaster destroys the metadata quorum during the workload, and then follows docs/operate/recovery.md:
 //
 //	the survivors have all that is committed -> victims lose their disks, or get old metadata -> a pause
 //	  -> Recovery: stop all nodes, "odradek cluster recover", start them -> the Operator adds the voters

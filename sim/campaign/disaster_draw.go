@@ -98,5 +98,5 @@ func (k *Params) fitToDisaster() {
 		return
 	}
 	k.Workload.Admin.ChangeTopicsEvery, k.Workload.Admin.TopicNameLength = 0, 0
-	k.Disaster.RunsAgain = false // a copy of the last second is not noticed (docs/recovery.md)
+	k.Disaster.RunsAgain = false // a copy of the last second is not noticed (docs/operate/recovery.md)
 }

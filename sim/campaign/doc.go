@@ -1,5 +1,5 @@
 // Package campaign decides what happens in a run: the cluster, the workloads and the faults. A Campaign draws
-// them for one purpose, such as one of the guarantees of docs/design.md:
+// them for one purpose, such as one of the guarantees of docs/internals/design.md:
 //
 //	seed --Campaign.Draw--> Params --DrawPlan--> faults.Plan
 //	                           |

@@ -72,7 +72,7 @@ func (o *Operator) follow(n *world.Node, advice env.Advice) {
 		}
 	case env.DeleteReplica:
 		// Only files that were restored under the running node can bring back truncated records. See "Limits" in
-		// docs/design.md.
+		// docs/internals/design.md.
 		if o.w.Exempts(exemption.RestoreWhileRunning, slices.ContainsFunc(o.plan, isRestore)) {
 			o.w.After(5*time.Second, func() { o.deleteReplica(n, advice.Path) })
 		}

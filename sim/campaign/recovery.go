@@ -16,7 +16,7 @@ import (
 	"odradek/sim/world"
 )
 
-// Recovery is an operator who follows "Rebuild the quorum" in docs/recovery.md. Each step runs the code of
+// Recovery is an operator who follows "Rebuild the quorum" in docs/operate/recovery.md. Each step runs the code of
 // "odradek cluster recover" as a process of its node. It is interrupted at times, and then repeated.
 type Recovery struct {
 	Operator *Operator

@@ -20,7 +20,7 @@ import (
 // restoreTimeout limits the command, and the start of the restored nodes.
 const restoreTimeout = time.Minute
 
-// restore is an operator who follows "Restore a cluster" in docs/tiered_storage.md.
+// restore is an operator who follows "Restore a cluster" in docs/operate/tiered_storage.md.
 type restore struct {
 	*Recovery
 	request recovery.Request
@@ -184,7 +184,7 @@ func (r *restore) readStore(t *env.Task, b *config.Broker) (*recovery.Store, err
 }
 
 // checkMissing reports an error unless a plan lists exactly the records that the store lacks. The command does not read
-// the segments of tiered topics, except for their tails (docs/backup.md).
+// the segments of tiered topics, except for their tails (docs/operate/backup.md).
 func (o *Operator) checkMissing(req recovery.Request, plan *recovery.Plan) {
 	var listed, lost []meta.RemoteDamage
 	for _, p := range plan.Partitions {

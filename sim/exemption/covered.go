@@ -4,7 +4,7 @@ package exemption
 const (
 	premises = "Premises: unclean leader election is off, `flush.messages` is 1, a majority of the metadata " +
 		"voters keeps its storage, and a voter that lost its storage does not vote until it was removed and " +
-		"added again ([quorum.md](quorum.md))."
+		"added again ([quorum.md](../operate/quorum.md))."
 	unprotectedOrder = "The order is not protected if the first batch went to another broker, or to one that did " +
 		"not know the topic yet."
 	t3 = "**T3:** if all N replicas are in the ISR, losing the storage of N-1 of them loses none, provided that " +
@@ -80,7 +80,7 @@ var (
 	QuorumSurvivors = define("quorum-survivors",
 		"The loss of the quorum waits until the surviving nodes have all that is committed.",
 		"If most voters are lost, the guarantees hold after [`odradek cluster "+
-			"recover`](recovery.md#rebuild-the-quorum), provided that it is given the survivors.")
+			"recover`](../operate/recovery.md#rebuild-the-quorum), provided that it is given the survivors.")
 
 	LostMetadata = define("lost-metadata",
 		"Changes of the metadata are neither made nor checked if all their copies are lost.",

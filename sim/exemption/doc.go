@@ -1,7 +1,7 @@
 // Package exemption lists where the simulator skips or weakens a check, discards an alarm, or avoids a fault or a
 // request that would cause one.
 //
-//	covered.go    exemptions that a sentence of docs/design.md or docs/missing.md allows, with that sentence
+//	covered.go    exemptions that a sentence of design.md or missing.md in docs allows, with that sentence
 //	uncovered.go  exemptions without one: limits that were documented only later
 //
 //	a check --World.Exempts--> Set of the run --> sim.Verdict --> a sweep counts the runs of each

@@ -4,7 +4,7 @@ package exemption
 type Exemption struct {
 	Name     string
 	Effect   string // what is not checked, or not tried
-	Sentence string // of docs/design.md or docs/missing.md that allows it; "": there is none
+	Sentence string // of docs/internals/design.md or docs/evaluate/missing.md that allows it; "": there is none
 
 	bit Set
 }

@@ -24,7 +24,7 @@ func read(t *testing.T, files ...string) string {
 }
 
 func TestEverySentenceIsInTheDocuments(t *testing.T) {
-	documents := read(t, "../../docs/design.md", "../../docs/missing.md")
+	documents := read(t, "../../docs/internals/design.md", "../../docs/evaluate/missing.md")
 	for _, e := range All {
 		if !strings.Contains(documents, e.Sentence) {
 			t.Errorf("%s: the documents do not say %q", e.Name, e.Sentence)

@@ -3,8 +3,8 @@ package exemption
 // uncovered defines an exemption that no sentence allows. Do not add one: fix the node or the check.
 func uncovered(name, effect string) *Exemption { return define(name, effect, "") }
 
-// The node does this. "Limits that remain" in docs/missing.md and "A clock was wrong" in docs/recovery.md tell users,
-// but these sentences were written after the exemptions.
+// The node does this. "Limits that remain" in docs/evaluate/missing.md and "A clock was wrong" in
+// docs/operate/recovery.md tell users, but these sentences were written after the exemptions.
 var (
 	CorruptRead = uncovered("corrupt-read",
 		"A consumer may get damaged records, or miss them, until the node has found the damage. A fetch does not "+

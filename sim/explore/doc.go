@@ -7,7 +7,7 @@
 //
 // Each sweep is a process of bin/odradek, and becomes a line of the record:
 //
-//	docs/search.txt --an unused range--> odradek sim --keep-going --json --> docs/search.txt --> docs/search.svg
+//	docs/evaluate/search.txt --an unused range--> odradek sim --keep-going --json --> search.txt --> search.svg
 //
 // An alarm is a seed that failed. It may show a bug of the node, or one of a check.
 package main

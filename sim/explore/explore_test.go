@@ -27,7 +27,7 @@ func TestASweepIsRecordedOnce(t *testing.T) {
 		Campaign: "crashes", FirstSeed: 70, CPUSeconds: 5400,
 		Runs: []sweep.Result{{Seed: 70}, {Seed: 71, Failure: &sweep.Failure{}}, {Seed: 72, Failure: &sweep.Failure{}}},
 	})
-	err = errors.Join(err, os.Mkdir("docs", 0o755))
+	err = errors.Join(err, os.MkdirAll("docs/evaluate", 0o755))
 	err = errors.Join(err, os.WriteFile(recordFile, nil, 0o644), os.WriteFile("results.json", results, 0o644))
 	add := []string{"add", "abc", "results.json", "--small"}
 	if err := errors.Join(err, run(add)); err != nil {

@@ -11,8 +11,8 @@ import (
 
 // The files of the record, from the root of the repository.
 const (
-	recordFile = "docs/search.txt"
-	plotFile   = "docs/search.svg"
+	recordFile = "docs/evaluate/search.txt"
+	plotFile   = "docs/evaluate/search.svg"
 )
 
 const usage = `usage: go run ./sim/explore run TIME, where TIME is such as 90s, 30m or 2h

@@ -10,7 +10,8 @@ import (
 )
 
 // checkHistory checks the checkpoints that a new head has dropped. See "The backup in an object store" in
-// docs/backup.md; a delay of less than four hours has four periods instead of hours. old are those of the last head.
+// docs/operate/backup.md; a delay of less than four hours has four periods instead of hours. old are those of the
+// last head.
 func (x *Checker) checkHistory(old []checkpointView) error {
 	const fastestClock = 1.15 // two faults of the kind drift
 	delay, kept := x.w.Store.History.Milliseconds(), x.store.checkpoints

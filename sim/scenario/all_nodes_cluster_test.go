@@ -241,7 +241,7 @@ func (c *accidentCluster) restartAndCheck(expected []string, allowed remedy) (wr
 	return ""
 }
 
-// recoverCluster follows "Rebuild the quorum" in docs/recovery.md, with the first node as the voter.
+// recoverCluster follows "Rebuild the quorum" in docs/operate/recovery.md, with the first node as the voter.
 func (c *accidentCluster) recoverCluster() {
 	c.end("killed")
 	req := recovery.Request{Nonce: 1, AdoptTopics: true}

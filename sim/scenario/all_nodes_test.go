@@ -22,7 +22,7 @@ const (
 	recoverCluster        // odradek cluster recover
 )
 
-// accidentRow is a row of "Missing and damaged files" in docs/design.md, or a file of the metadata log.
+// accidentRow is a row of "Missing and damaged files" in docs/internals/design.md, or a file of the metadata log.
 type accidentRow struct {
 	name     string
 	patterns string // of paths in the log directory, separated by spaces

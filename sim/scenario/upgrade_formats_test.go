@@ -17,9 +17,9 @@ import (
 	"odradek/node/wire"
 )
 
-// formatTable returns the cells of the table under a heading of docs/upgrades.md, without its header.
+// formatTable returns the cells of the table under a heading of docs/operate/upgrades.md, without its header.
 func formatTable(t *testing.T, heading string) (rows [][]string) {
-	page, err := os.ReadFile("../../docs/upgrades.md")
+	page, err := os.ReadFile("../../docs/operate/upgrades.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +62,7 @@ func TestTheGuideHasTheVersionOfEveryFile(t *testing.T) {
 			}
 			row := rowOfFile(rows, path.Base(file))
 			if row == nil {
-				t.Errorf("%s is missing in docs/upgrades.md", file)
+				t.Errorf("%s is missing in docs/operate/upgrades.md", file)
 			} else if text, isText := strings.CutPrefix(row[2], "`"); isText {
 				text = strings.TrimSuffix(text, "`")
 				if !bytes.Contains(content, []byte(text)) || !strings.HasSuffix(text, row[1]) {
@@ -87,7 +87,7 @@ func TestTheGuideHasTheVersionOfEveryFile(t *testing.T) {
 		}
 		for _, m := range constant.FindAllSubmatch(source, -1) {
 			if rowOfFile(rows, string(m[1])) == nil {
-				t.Errorf("%s of %s is missing in docs/upgrades.md", m[1], file)
+				t.Errorf("%s of %s is missing in docs/operate/upgrades.md", m[1], file)
 			}
 		}
 	}
@@ -116,7 +116,7 @@ func TestTheGuideHasTheVersionOfEveryMetadataRecord(t *testing.T) {
 	slices.Sort(documented)
 	slices.Sort(known)
 	if !slices.Equal(documented, known) {
-		t.Errorf("docs/upgrades.md has\n%v, the code\n%v", documented, known)
+		t.Errorf("docs/operate/upgrades.md has\n%v, the code\n%v", documented, known)
 	}
 }
 
@@ -131,6 +131,6 @@ func TestTheGuideHasTheVersionOfEveryRequestOfOurOwn(t *testing.T) {
 		}
 	}
 	if !slices.Equal(documented, known) {
-		t.Errorf("docs/upgrades.md has\n%v, the code\n%v", documented, known)
+		t.Errorf("docs/operate/upgrades.md has\n%v, the code\n%v", documented, known)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"io"
 )
 
-// Results are what --json and --junit write. docs/testing.md describes the fields.
+// Results are what --json and --junit write. docs/internals/testing.md describes the fields.
 type Results struct {
 	Version    string          `json:"version"`
 	Campaign   string          `json:"campaign"`

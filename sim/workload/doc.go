@@ -38,5 +38,5 @@
 //	offsets     commits and fetches the offsets of groups
 //	health      waits until all replicas are in sync
 //
-// docs/testing.md describes how to add a workload.
+// docs/internals/testing.md describes how to add a workload.
 package workload

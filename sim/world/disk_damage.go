@@ -124,7 +124,7 @@ func (d *Disk) damage(f faults.Fault, copy *inode) (hasSkipped bool) {
 }
 
 // isOfEarlierTopic reports whether a copy has a segment of an earlier topic with the same name. A node
-// cannot distinguish it from its own, see docs/operating.md.
+// cannot distinguish it from its own, see docs/operate/running.md.
 func (d *Disk) isOfEarlierTopic(path string, copy *inode) bool {
 	metadata := parentDir(path) + "partition.metadata"
 	was, is := (&tree{root: copy}).find(metadata, false), d.tree.find(metadata, false)

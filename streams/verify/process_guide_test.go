@@ -62,7 +62,7 @@ func TestTheCommandsOfTheGuideHaveTheOutputShown(t *testing.T) {
 	dir, addr := t.TempDir(), startBrokers(t, 1).Nodes[0].Addr
 	link(t, brokerBinary, dir+"/bin/odradek")
 	link(t, "..", dir+"/streams")
-	script, want := transcript(t, "../../docs/streams.md", "# ", "## Verification")
+	script, want := transcript(t, "../../docs/develop/streams.md", "# ", "## Verification")
 	script = regexp.MustCompile(`bin/odradek [^|>\n]*`).ReplaceAllString(script, "$0 -b "+addr+" ")
 	script = regexp.MustCompile(`bin/(wordcount|shop) `).ReplaceAllString(script, "$0 -brokers "+addr+" ")
 	equal(t, runScript(t, dir, script), want)

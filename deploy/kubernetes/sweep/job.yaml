@@ -1,4 +1,4 @@
-# Runs a million seeds of the simulator in 250 pods. docs/testing.md says what that costs.
+# Runs a million seeds of the simulator in 250 pods. docs/internals/testing.md says what that costs.
 #
 #   kubectl create -f job.yaml
 #   kubectl get job odradek-sweep -o jsonpath='{.status.failedIndexes}'

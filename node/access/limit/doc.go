@@ -13,5 +13,5 @@
 //	state grows or shrinks --Ledger.Add--> Usage --Rule.Check--> Refusal --Refusals--> log, metric
 //	                           '--message--> the ledgers of the other shards
 //
-// Start reading with Rule (rule.go). docs/quotas.md lists the limits.
+// Start reading with Rule (rule.go). docs/operate/quotas.md lists the limits.
 package limit

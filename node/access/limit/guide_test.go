@@ -11,7 +11,7 @@ import (
 )
 
 func TestTheGuideListsEachLimitWithItsDefault(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/quotas.md")
+	page, err := os.ReadFile("../../../docs/operate/quotas.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,7 +19,7 @@ func TestTheGuideListsEachLimitWithItsDefault(t *testing.T) {
 	for k := range limit.KindCount {
 		cells := fmt.Sprintf("| %d | `%v` |", limit.NewRule(k, defaults).Size, k)
 		if !strings.Contains(string(page), cells) {
-			t.Errorf("docs/quotas.md has no row with %s", cells)
+			t.Errorf("docs/operate/quotas.md has no row with %s", cells)
 		}
 	}
 }

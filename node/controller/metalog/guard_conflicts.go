@@ -22,7 +22,7 @@ import (
 const joinCommand = `"odradek cluster recover --config FILE --join"`
 
 const adoptAdvice = `Kafka and Odradek cannot be in one cluster: stop Kafka, run "odradek adopt" and start Odradek ` +
-	"on all nodes (docs/adopt.md)"
+	"on all nodes (docs/operate/adopt.md)"
 
 const (
 	conflictRetention = 30 * time.Second // a conflict is over when the other node was not seen for so long

@@ -133,7 +133,7 @@ func explainHistory(dir string, err error) error {
 	case errors.Is(err, quorum.ErrSuperseded):
 		return fmt.Errorf("%s: %w of the cluster, so this node must not serve with it. "+
 			"To join the recovered cluster, run %s and start the node. Its partitions then follow "+
-			"their new leaders, and lose records that these lack (docs/recovery.md)", dir, err, joinCommand)
+			"their new leaders, and lose records that these lack (docs/operate/recovery.md)", dir, err, joinCommand)
 	case errors.Is(err, quorum.ErrForeignLog), errors.Is(err, quorum.ErrDivergedLog), errors.Is(err, quorum.ErrBehind):
 		return fmt.Errorf("%s is not the metadata log that this node has used, according to its files %s: %w. "+
 			"It was lost, or replaced by a copy. Put the right directory back. If there is none, "+

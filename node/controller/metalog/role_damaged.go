@@ -28,7 +28,7 @@ const Topic = "__cluster_metadata"
 
 // recoverAdvice is what to do if no controller has a usable metadata log.
 const recoverAdvice = `stop all nodes and run "odradek cluster recover --config FILE" on ONE controller ` +
-	`(docs/recovery.md)`
+	`(docs/operate/recovery.md)`
 
 const (
 	termsTimeout        = 5 * time.Second // for which a voter without term and vote waits for those of all others

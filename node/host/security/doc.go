@@ -5,5 +5,5 @@
 //	     Watch: changed files --'         for controllers
 //	client.properties --ReadClient--> Client of a command
 //
-// docs/security.md describes the settings.
+// docs/operate/security.md describes the settings.
 package security

@@ -59,13 +59,13 @@ func exposureWarning(c config.Listener, s config.Security) string {
 		return ""
 	case c.UsesSASL() && !c.UsesTLS():
 		return "it is not on a loopback address and has no encryption: " +
-			"logins and records can be read on the network. Use SASL_SSL, see docs/security.md"
+			"logins and records can be read on the network. Use SASL_SSL, see docs/operate/security.md"
 	case c.UsesSASL() || (c.UsesTLS() && clientAuth(c, s) == "required"):
 		return ""
 	}
 	return fmt.Sprintf(
 		"it is not on a loopback address and has no authentication: every client that reaches port %d is accepted. "+
-			"Use SASL_SSL, or SSL with ssl.client.auth=required, see docs/security.md", c.Port)
+			"Use SASL_SSL, or SSL with ssl.client.auth=required, see docs/operate/security.md", c.Port)
 }
 
 // Principal returns the principal after the TLS handshake. It is "" if the client has no certificate, or has

@@ -1,5 +1,5 @@
 // Package compact removes the records of a log that later ones with the same key have replaced.
-// docs/compaction.md describes the rules and the settings.
+// docs/develop/compaction.md describes the rules and the settings.
 //
 //	Backlog.IsDue --> Cleaner.Clean
 //	                    | dirty batches --> selector: keys into the offsetMap

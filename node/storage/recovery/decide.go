@@ -2,7 +2,7 @@ package recovery
 
 import "odradek/node/storage/loss"
 
-// The comments of the constants in this file are the cells of the table in docs/design.md. After a
+// The comments of the constants in this file are the cells of the table in docs/internals/design.md. After a
 // change, run: go test ./node/storage/recovery -run Design -write
 
 // subject is what a finding is about.

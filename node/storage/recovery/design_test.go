@@ -14,10 +14,10 @@ import (
 	"odradek/node/storage/loss"
 )
 
-var writePage = flag.Bool("write", false, "write the table of recovery in docs/design.md")
+var writePage = flag.Bool("write", false, "write the table of recovery in docs/internals/design.md")
 
 const (
-	designPage = "../../../docs/design.md"
+	designPage = "../../../docs/internals/design.md"
 	tableHead  = "| subject | evidence | action | loss, because |\n|---|---|---|---|\n"
 )
 
@@ -28,7 +28,7 @@ func TestDesignPageHasTheTable(t *testing.T) {
 	}
 	before, rest, found := strings.Cut(string(page), tableHead)
 	if !found {
-		t.Fatalf("docs/design.md has no table that begins with\n%s", tableHead)
+		t.Fatalf("docs/internals/design.md has no table that begins with\n%s", tableHead)
 	}
 	_, after, _ := strings.Cut(rest, "\n\n")
 	want := before + tableHead + readNames(t).rows() + "\n" + after
@@ -38,7 +38,7 @@ func TestDesignPageHasTheTable(t *testing.T) {
 			t.Fatal(err)
 		}
 	case string(page) != want:
-		t.Error("docs/design.md is out of date: run go test ./node/storage/recovery -run Design -write")
+		t.Error("docs/internals/design.md is out of date: run go test ./node/storage/recovery -run Design -write")
 	}
 }
 

@@ -5,7 +5,7 @@
 //	survey ----------------> decide ----------------> apply
 //	reads   subject, evidence  table   action, loss   writes
 //
-// All decisions are rows of one table (decide.go), which docs/design.md shows. The survey
+// All decisions are rows of one table (decide.go), which docs/internals/design.md shows. The survey
 // (survey*.go) does not know what follows from its findings, and apply (apply*.go) does not know
 // why an action was chosen.
 //

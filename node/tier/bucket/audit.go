@@ -141,7 +141,7 @@ func (a *auditor) report(damage []meta.RemoteDamage, image *meta.Image) {
 	for _, d := range damage {
 		if !slices.ContainsFunc(a.damage, d.Overlaps) {
 			a.node.Out.LogLimited(env.Error, "%s-%d: the object store lacks the records %d to %d: %s. "+
-				"The leader uploads those again that it has. For the others see docs/backup.md",
+				"The leader uploads those again that it has. For the others see docs/operate/backup.md",
 				image.TopicByID(d.Partition.Topic).Name, d.Partition.Index, d.From, d.To-1, d.Cause)
 		}
 	}

@@ -36,7 +36,7 @@ func New(seed uint64, nodes int) *Cluster {
 }
 
 // NewForTenant is New for hostile.RunTenant, with some more settings. Its nodes have the same number of shards, because
-// only then idle partitions add nothing to the fetches of followers (docs/operating.md).
+// only then idle partitions add nothing to the fetches of followers (docs/operate/running.md).
 func NewForTenant(seed uint64, nodes int, more map[string]string) *Cluster {
 	properties := hostile.TenantSettings(nodes, "s3://simulated")
 	maps.Copy(properties, more)

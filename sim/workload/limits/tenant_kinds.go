@@ -16,7 +16,7 @@ import (
 type state struct {
 	kind                  limit.Kind
 	partBytes             int // that the tenant may have in any case, on each broker
-	leastBytes, mostBytes int // of an item, by docs/quotas.md
+	leastBytes, mostBytes int // of an item, by docs/operate/quotas.md
 	otherBytes            int // that the tenant has beside the items, at most
 	brokers               int // among which the items are divided
 

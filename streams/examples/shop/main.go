@@ -1,4 +1,4 @@
-// Command shop is an application in three versions, of which $VERSION selects one. docs/streams.md upgrades it.
+// Command shop is an application in three versions, of which $VERSION selects one. docs/develop/streams.md upgrades it.
 //
 //	1   prices ----------------------------> report
 //	2   sales --join with table of prices--> report

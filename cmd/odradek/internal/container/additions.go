@@ -30,7 +30,7 @@ func (c *Config) addOwnSettings(v variables) {
 	if v["STORAGE_FORMAT_ARGS"] != "" {
 		// Formatting at each start would let a voter that lost its volume vote under its old identity.
 		c.Warnings = append(c.Warnings,
-			"STORAGE_FORMAT_ARGS is ignored: format the volume once before the first start, see docs/deploy.md")
+			"STORAGE_FORMAT_ARGS is ignored: format the volume once before the first start, see docs/operate/deploy.md")
 	}
 }
 

@@ -9,6 +9,6 @@
 //	                                                                   |
 //	bitnami*.go: users and certificates of the image bitnami/kafka ----'
 //
-// The golden files in testdata are recorded from Kafka's wrapper. docs/deploy.md lists the
+// The golden files in testdata are recorded from Kafka's wrapper. docs/operate/deploy.md lists the
 // differences.
 package container

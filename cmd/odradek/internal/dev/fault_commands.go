@@ -24,7 +24,7 @@ type wrongResult string
 
 func (w wrongResult) Error() string { return string(w) }
 
-// commands returns the HTTP interface that docs/kafkatest.md describes.
+// commands returns the HTTP interface that docs/develop/kafkatest.md describes.
 func (c *FaultCluster) commands() http.Handler {
 	mux := http.NewServeMux()
 	for name, command := range map[string]func(*http.Request) (string, error){

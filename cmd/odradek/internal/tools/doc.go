@@ -1,5 +1,5 @@
 // Package tools has the command line tools of Apache Kafka 4.4.0, with their options, output and
-// exit codes. docs/tools.md lists the differences.
+// exit codes. docs/reference/tools.md lists the differences.
 //
 //	kafka-topics.sh ARGS --Find--> Tool --options.Parse--> call --check--> --run--> output
 //	                                                                 '-- error --report--> exit code
