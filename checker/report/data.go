@@ -64,6 +64,7 @@ type replicaRow struct {
 	Node, Epoch               int32
 	Role                      Role
 	Start, HighWatermark, End int64
+	Synced                    int64
 }
 
 // Limits of a page.
@@ -136,7 +137,7 @@ func (d *data) addStates(run *Run) {
 	}
 	for _, s := range sortedCopy(run.Replicas, func(s ReplicaState) int64 { return s.At }) {
 		d.Replicas = append(d.Replicas, replicaRow{
-			s.At - d.Origin, d.nameIndex(s.TP), s.Node, s.Epoch, s.Role, s.Start, s.HighWatermark, s.End,
+			s.At - d.Origin, d.nameIndex(s.TP), s.Node, s.Epoch, s.Role, s.Start, s.HighWatermark, s.End, s.Synced,
 		})
 	}
 }

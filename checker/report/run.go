@@ -71,6 +71,7 @@ type ReplicaState struct {
 	Role                      Role
 	Epoch                     int32 // of the leader
 	Start, HighWatermark, End int64
+	Synced                    int64 // the records below it survive a power cut; End includes those in memory
 }
 
 // Role is what a replica does.

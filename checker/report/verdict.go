@@ -41,7 +41,9 @@ func newVerdict(run *Run, d *data) verdict {
 	default:
 		v.Sentence = anomalySentence(r)
 	}
-	v.Sentence = strings.TrimSuffix(v.Sentence, ".") + "."
+	if !strings.HasSuffix(v.Sentence, "…") {
+		v.Sentence = strings.TrimSuffix(v.Sentence, ".") + "."
+	}
 	return v
 }
 

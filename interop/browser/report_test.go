@@ -198,3 +198,27 @@ func TestAFailureWithoutOperationsIsShownAsText(t *testing.T) {
 	b.click("[data-panel=porcupine]")
 	b.wantText("#view-note", "no window")
 }
+
+func TestAFailureAtTheEndOfARunOpensAtTheEventsBeforeIt(t *testing.T) {
+	const created, fenced, failed = 1225 * time.Millisecond, 1227 * time.Millisecond, 1230 * time.Millisecond
+	tp := checker.TP{Topic: "t"}
+	b := open(t, report.Run{
+		Result:   checker.Check(checker.NewHistory(), checker.Options{}),
+		Failure:  "t-0: wrong",
+		FailedAt: int64(failed),
+		Logs:     []report.LogLine{{Node: 1, Text: "started"}},
+		Faults:   []report.Fault{{Nodes: []int32{1}, From: int64(fenced), Name: "fence"}},
+		Partitions: []report.PartitionState{
+			{At: int64(created), TP: tp, Leader: 1, ISR: []int32{1, 2}},
+			{At: int64(failed), TP: tp, Leader: 1, ISR: []int32{1}, ELR: []int32{2}},
+		},
+		Replicas: []report.ReplicaState{
+			{At: int64(created), TP: tp, Node: 1, Role: report.Leader, Synced: 7, End: 9},
+		},
+	})
+	if from, to := b.view(); from > created || to < failed || to-from > 2*(failed-created) {
+		t.Errorf("the view is from %v to %v", from, to)
+	}
+	b.wantLabels("fence", "ELR 2")
+	b.wantText("#details table", "synced end\tend", "7\t9")
+}

@@ -81,7 +81,10 @@ func (r *Recorder) recordReplica(x *node, shard any, s *replicas.State) {
 	}
 	state := report.ReplicaState{
 		TP: checker.TP{Topic: s.TopicName, Partition: s.Index}, Node: x.id, Role: report.Follower,
-		Epoch: s.State.LeaderEpoch, Start: s.Start, HighWatermark: s.HighWatermark, End: s.End,
+		Epoch: s.State.LeaderEpoch, Start: s.Start, HighWatermark: s.HighWatermark, End: s.End, Synced: s.End,
+	}
+	if s.Log != nil { // a closed log is synced
+		state.Synced = s.Log.Durable()
 	}
 	if s.Leads {
 		state.Role = report.Leader

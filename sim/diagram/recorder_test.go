@@ -63,6 +63,10 @@ func TestARecordingHasTheStateOfEveryNode(t *testing.T) {
 			t.Errorf("no replica with records is %s", role)
 		}
 	}
+	isSyncing := func(s report.ReplicaState) bool { return s.Synced > 0 && s.Synced < s.End }
+	if !slices.ContainsFunc(run.Replicas, isSyncing) {
+		t.Error("no replica has both synced records and others")
+	}
 	for _, text := range []string{"Produce", "Produce response"} {
 		if !slices.ContainsFunc(run.Messages, func(m report.Message) bool { return m.Text == text }) {
 			t.Errorf("no message %q", text)

@@ -81,7 +81,7 @@ function offsetsText(partition, time) {
   const lines = [`${partition.name} at ${formatTime(time)}`];
   for (const [id, states] of partition.replicas) {
     const s = stateAt(states, time);
-    if (s) lines.push(`node ${id}, ${s.Role}: high watermark ${s.HighWatermark}, end ${s.End}`);
+    if (s) lines.push(`node ${id}, ${s.Role}: high watermark ${s.HighWatermark}, synced end ${s.Synced}, end ${s.End}`);
   }
   const seen = stateAt(observedHighWatermarks(partition), time);
   return [...lines, `last high watermark that a client got: ${seen?.HighWatermark ?? 'none'}`].join('\n');

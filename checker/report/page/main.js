@@ -1,6 +1,9 @@
 // The timeline has lanes for at most so many operations of a finding.
 const MAX_FINDING_LANES = 5;
 
+// A finding without operations is shown with at most so many earlier events, and at most so much time before it.
+const MAX_LEADING_EVENTS = 8, MAX_LEADING_TIME = 5 * SECOND;
+
 // State is what the user has chosen: a finding, a partition, the time of the cursor, and an operation or a fault.
 // Its methods update all parts of the page.
 class State {
@@ -41,13 +44,23 @@ class State {
     showFindings(this);
   }
 
-  // showFinding shows all operations of the finding, or the seconds before it. A record that is missing from the final
-  // read was lost at some time before that read, so the view then includes it.
+  // leadingEvents returns the last faults before the finding, and the last changes of its partition's leader and ISR.
+  leadingEvents() {
+    const {finding, model} = this;
+    const events = [...model.faults, ...model.partitions[finding.Partition]?.states ?? []];
+    return events.filter(e => e.start < finding.start && e.start >= finding.start - MAX_LEADING_TIME)
+      .sort((a, b) => a.start - b.start).slice(-MAX_LEADING_EVENTS);
+  }
+
+  // showFinding shows all operations of the finding, or else the events that lead to it. A record that is missing from
+  // the final read was lost at some time before that read, so the view then includes it.
   showFinding() {
     const {finding, timeline} = this;
     const reads = this.model.annotations.filter(m => m.Kind === 'final-read' && finding.Detail.includes('final read'));
+    const first = this.leadingEvents()[0];
     if (finding.ops.length) timeline.showItems([...finding.ops, ...reads]);
-    else if (finding.At >= 0) timeline.show(Math.max(0, finding.start - 5 * SECOND), finding.start + 200 * MS);
+    else if (first) timeline.showItems([{start: first.start, end: finding.start}]);
+    else if (finding.At >= 0) timeline.show(Math.max(0, finding.start - MAX_LEADING_TIME), finding.start + 200 * MS);
     else timeline.showAll();
     timeline.scroller.scrollTop = 0;
   }

@@ -95,17 +95,18 @@ class Model {
     for (const f of this.faults) f.end = this.axis.position(Math.min(f.To, last));
   }
 
-  // partitionsOf returns the operations and the states of each partition. A state lasts until the next one.
+  // partitionsOf returns the operations and the states of each partition. A state lasts until the next one. The last
+  // leader and ISR reach into the margin, because the state that fails a run begins at its end.
   partitionsOf(data) {
-    const extend = states => states.forEach((s, i) => s.end = states[i + 1]?.start ?? this.axis.length);
+    const extend = (states, end) => states.forEach((s, i) => s.end = states[i + 1]?.start ?? end);
     const ops = groupBy(this.sortedOps, op => op.partition);
     const states = groupBy(data.Partitions, s => s.Partition);
     const replicas = groupBy(data.Replicas, s => s.Partition);
     return this.names.map((name, index) => {
       const p = {name, index, ops: ops.get(index) ?? [], states: states.get(index) ?? []};
       p.replicas = new Map([...groupBy(replicas.get(index) ?? [], s => s.Node)].sort((a, b) => a[0] - b[0]));
-      extend(p.states);
-      p.replicas.forEach(extend);
+      extend(p.states, this.axis.length * (1 + MARGIN));
+      p.replicas.forEach(states => extend(states, this.axis.length));
       return p;
     });
   }

@@ -125,10 +125,10 @@ function momentDetails(state) {
   if (partition) {
     const s = stateAt(partition.states, time), seen = stateAt(observedHighWatermarks(partition), time);
     const replicas = [...partition.replicas.values()].map(states => stateAt(states, time)).filter(r => r);
-    const rows = replicas.map(r => tableRow([r.Node, r.Role, r.Epoch, r.Start, r.HighWatermark, r.End]));
+    const rows = replicas.map(r => tableRow([r.Node, r.Role, r.Epoch, r.Start, r.HighWatermark, r.Synced, r.End]));
     parts.push(element('h3', {}, `${partition.name} at ${formatTime(time, 1e3)}`),
       s && element('p', {}, `${s.Leader < 0 ? '' : 'leader: '}${leaderText(s)}; ${isrText(s)}`),
-      rows.length ? table(['node', 'role', 'epoch', 'start', 'high watermark', 'end'], rows)
+      rows.length ? table(['node', 'role', 'epoch', 'start', 'high watermark', 'synced end', 'end'], rows)
         : element('p', {}, `last high watermark that a client got: ${seen?.HighWatermark ?? 'none'}`));
   }
   const before = model.faults.filter(f => f.From <= time);

@@ -53,6 +53,9 @@ function roundStep(minimum) {
 // A period without any event is idle if it is longer than this.
 const MIN_IDLE = 50 * SECOND;
 
+// The view can exceed the run on both sides by this fraction of its length.
+const MARGIN = 0.01;
+
 // Axis maps times to positions. A position grows by 1 for each nanosecond, except in idle periods. Those are
 // shortened, so that seconds of work stay visible in a run of days.
 class Axis {

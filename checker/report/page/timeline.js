@@ -23,7 +23,7 @@ class Timeline {
 
   // show sets the view. It stays near the run, and at least a few nanoseconds wide.
   show(start, end) {
-    const margin = this.axis.length * 0.01, limit = this.axis.length + 2 * margin;
+    const margin = this.axis.length * MARGIN, limit = this.axis.length + 2 * margin;
     const width = clamp(end - start, Math.min(limit, Math.max(10, limit * 1e-12)), limit);
     this.start = clamp((start + end - width) / 2, -margin, this.axis.length + margin - width);
     this.end = this.start + width;
@@ -55,9 +55,9 @@ class Timeline {
     this.show(center - (center - this.start) * factor, center + (this.end - center) * factor);
   }
 
-  // pan moves the view by a share of its width.
-  pan(share) {
-    const distance = share * (this.end - this.start);
+  // pan moves the view by a fraction of its width.
+  pan(fraction) {
+    const distance = fraction * (this.end - this.start);
     this.show(this.start + distance, this.end + distance);
   }
 
