@@ -30,7 +30,7 @@ type call struct {
 	onDisconnect []func()     // called if the client disconnects before the response
 	endWait      func()       // ends a long wait because another request is behind this one; nil: there is no such wait
 
-	memory, description claim // see shares
+	memory, description claim // see allowances
 	describedBytes      int   // estimated size of a description; 0: not known
 	heldBytes           int   // its part of conn.runningBytes
 
@@ -58,7 +58,7 @@ func (cs *connections) startCall(c *conn, frame []byte, received time.Duration) 
 	switch {
 	case err == nil:
 		cs.identifyNode(k)
-		cs.claimShares(k)
+		cs.claimAllowances(k)
 		k.cause = c.causeOf(&k.req.Header)
 		cs.machine.Out.For(k.cause, func() { cs.dispatch(k) })
 	case k.req.Key == wire.APIVersions && errors.Is(err, wire.ErrUnsupportedVersion):
@@ -167,7 +167,7 @@ func (k *call) finish() {
 	k.finished = true
 	k.conn.running--
 	if k.conn.closed {
-		k.conns.releaseShares(k)
+		k.conns.releaseAllowances(k)
 		return
 	}
 	k.conns.sendReplies(k.conn)
@@ -177,7 +177,7 @@ func (k *call) finish() {
 // disconnected is called when the client has disconnected.
 func (k *call) disconnected() {
 	if k.finished {
-		k.conns.releaseShares(k)
+		k.conns.releaseAllowances(k)
 	}
 	cancel := k.onDisconnect
 	k.onDisconnect = nil

@@ -29,7 +29,7 @@ const (
 
 // connections are the client connections of a shard. They decide when a request starts, and send the responses in
 // order. Beyond the limits of its connection, a request may wait for its client's quota (conn_quota.go), for its
-// client's share of memory (shares.go), and for its turn (turns.go).
+// client's allowance of memory (allowances.go), and for its turn (turns.go).
 //
 // Invariant: unread is the sum of conn.unread in byID.
 type connections struct {
@@ -45,9 +45,9 @@ type connections struct {
 	byID         map[env.ConnID]*conn
 	unread       int           // bytes of responses in memory that clients have not read
 	replyBytes   map[int16]int // size of the last response by API key, for connections without one
-	memory       shares        // bytes of the requests that have started, except fetches
-	fetchMemory  shares        // bytes of the fetches that have started
-	descriptions shares        // number of the descriptions that have started; see isDescription
+	memory       allowances    // bytes of the requests that have started, except fetches
+	fetchMemory  allowances    // bytes of the fetches that have started
+	descriptions allowances    // number of the descriptions that have started; see isDescription
 	requests     requestMetrics
 	errors       errorCounts
 	traffic      clientTraffic
@@ -62,9 +62,9 @@ func newConnections(
 		byID:         map[env.ConnID]*conn{},
 		replyBytes:   map[int16]int{},
 		errors:       errorCounts{},
-		memory:       newShares(max(n.runningBytes, minRunningBytes)),
-		fetchMemory:  newShares(max(n.runningBytes, minRunningBytes)),
-		descriptions: newShares(maxDescriptions),
+		memory:       newAllowances(max(n.runningBytes, minRunningBytes)),
+		fetchMemory:  newAllowances(max(n.runningBytes, minRunningBytes)),
+		descriptions: newAllowances(maxDescriptions),
 	}
 }
 
@@ -86,25 +86,25 @@ type conn struct {
 	clientVersion int64        // of the metadata
 	owner         *string      // to which the connection is charged; nil: it is not counted
 
-	waiting       queue[[]byte]
-	saslResponses queue[[]byte]        // one for each nil in waiting
-	arrivals      queue[time.Duration] // one for each frame in waiting
-	waitingBytes  int
-	runningBytes  int // of a call that counts as memory of the connection; see shares
-	heldBytes     int // waitingBytes and runningBytes, as the host knows them
-	calls         queue[*call]
-	running       int   // calls that are not finished
-	runningKey    int16 // API of the calls that were started last
-	unsent        int   // bytes of responses that are not sent yet
-	unread        int   // the part of them that is in memory: without ranges of files
-	replyBytes    int   // size in memory of the last response; see turns
-	needsLogin    bool  // the first SASL login is not complete
-	hasReplied    bool  // replyBytes is set
-	waitsForTurn  bool  // the next request waits for its turn
-	waitsForShare bool  // the next request waits for other requests of the client; see shares
-	startingCalls bool  // startCalls is running
-	paused        bool  // reading from the connection is stopped
-	closed        bool
+	waiting           queue[[]byte]
+	saslResponses     queue[[]byte]        // one for each nil in waiting
+	arrivals          queue[time.Duration] // one for each frame in waiting
+	waitingBytes      int
+	runningBytes      int // of a call that counts as memory of the connection; see allowances
+	heldBytes         int // waitingBytes and runningBytes, as the host knows them
+	calls             queue[*call]
+	running           int   // calls that are not finished
+	runningKey        int16 // API of the calls that were started last
+	unsent            int   // bytes of responses that are not sent yet
+	unread            int   // the part of them that is in memory: without ranges of files
+	replyBytes        int   // size in memory of the last response; see turns
+	needsLogin        bool  // the first SASL login is not complete
+	hasReplied        bool  // replyBytes is set
+	waitsForTurn      bool  // the next request waits for its turn
+	waitsForAllowance bool  // the next request waits for other requests of the client; see allowances
+	startingCalls     bool  // startCalls is running
+	paused            bool  // reading from the connection is stopped
+	closed            bool
 
 	throttle      *throttle          // nil: the cluster has no quotas
 	shareSessions *delivery.Sessions // to be notified of its end; nil: it has used no share session
@@ -191,7 +191,7 @@ func (cs *connections) startCalls(c *conn) {
 	}
 	c.startingCalls = true
 	for !c.closed && c.waiting.len() > 0 && (cs.canStart(c) || (c.endWait() && cs.canStart(c))) &&
-		!cs.mustWaitForQuota(c) && !cs.mustWaitForShare(c) && !cs.mustWaitForTurn(c) {
+		!cs.mustWaitForQuota(c) && !cs.mustWaitForAllowance(c) && !cs.mustWaitForTurn(c) {
 		cs.startNext(c)
 	}
 	c.startingCalls = false
@@ -226,9 +226,9 @@ func (c *conn) endWait() bool {
 	return !c.closed
 }
 
-// isAboveShare reports whether a client has more unread responses in memory than is left for all
+// isAboveAllowance reports whether a client has more unread responses in memory than is left for all
 // others of the shard. It is not served until it reads them. Other nodes do not depend on what is left.
-func (cs *connections) isAboveShare(c *conn) bool {
+func (cs *connections) isAboveAllowance(c *conn) bool {
 	return c.unread > minUnreadBytes && c.budget == env.ClientBudget && c.unread > cs.node.unreadBytes-cs.unread
 }
 
@@ -247,7 +247,7 @@ func (cs *connections) limitReading(c *conn) {
 	knobs := &cs.machine.Out.Knobs
 	isFull := c.waitingBytes > cmp.Or(knobs.ConnWaitingBytes, maxWaitingBytes) || cs.hasTooManyUnsent(c)
 	isThrottled := c.waiting.len() >= cmp.Or(knobs.ConnThrottled, maxThrottledRequests) && c.throttle.remaining() > 0
-	pause := isFull || isThrottled || (c.waiting.len() > 0 && cs.isAboveShare(c))
+	pause := isFull || isThrottled || (c.waiting.len() > 0 && cs.isAboveAllowance(c))
 	if pause != c.paused && !c.closed {
 		c.paused = pause
 		if pause {
@@ -260,7 +260,7 @@ func (cs *connections) limitReading(c *conn) {
 
 // canStart reports whether the next request of a connection may start.
 func (cs *connections) canStart(c *conn) bool {
-	if cs.hasTooManyUnsent(c) || cs.isAboveShare(c) {
+	if cs.hasTooManyUnsent(c) || cs.isAboveAllowance(c) {
 		return false
 	}
 	hasRoom := c.running < cmp.Or(cs.machine.Out.Knobs.ConnRunning, maxRunning)
@@ -309,7 +309,7 @@ func (cs *connections) sendReplies(c *conn) {
 	for c.calls.len() > 0 && c.calls.items()[0].finished && !c.closed {
 		k := c.calls.pop()
 		cs.sendReply(c, k)
-		cs.releaseShares(k)
+		cs.releaseAllowances(k)
 	}
 }
 

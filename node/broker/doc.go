@@ -19,7 +19,7 @@
 //	                                 +--> delivery.Sessions --> delivery.Partitions: share groups
 //	                                 +--> controller (forward.go)
 //
-// A request takes this path: conn.go orders the requests of a connection, shares.go and turns.go those
+// A request takes this path: conn.go orders the requests of a connection, allowances.go and turns.go those
 // of all clients, and call.go parses one. Its row in package wire says where it goes: to a coordinator,
 // to the controller, or to the handler that the file api_*.go of its API registers (handlers.go). The
 // comment at the top of that file lists the versions and what is special about the API. Requests for

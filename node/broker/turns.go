@@ -31,7 +31,7 @@ func (cs *connections) mustWaitForTurn(c *conn) bool {
 		c.waitsForTurn = true
 		cs.machine.TakeTurn(c.nextKey(), func() {
 			c.waitsForTurn = false
-			if !c.closed && c.waiting.len() > 0 && cs.canStart(c) && !cs.mustWaitForShare(c) {
+			if !c.closed && c.waiting.len() > 0 && cs.canStart(c) && !cs.mustWaitForAllowance(c) {
 				cs.startNext(c)
 			}
 			cs.startCalls(c)

@@ -164,5 +164,5 @@ type Topic struct {
 	DeleteRetentionMs      int64   // how long tombstones are kept
 	MinCompactionLagMs     int64   // younger records are not compacted
 	MaxCompactionLagMs     int64   // older records must be compacted
-	MinCleanableDirtyRatio float64 // share of the log that is not compacted yet at which compaction starts
+	MinCleanableDirtyRatio float64 // fraction of the log that is not compacted yet at which compaction starts
 }

@@ -29,7 +29,7 @@ var cleanerKeys = []Key{
 	},
 	{
 		"log.cleaner.min.cleanable.ratio", double, new("0.5"), between(0, 1), Supported | ClusterWide,
-		"Share of uncompacted records at which the compaction of a log starts.",
+		"Fraction of uncompacted records at which the compaction of a log starts.",
 	},
 	{
 		"log.cleaner.min.compaction.lag.ms", long, new("0"), atLeast(0), Supported | ClusterWide,

@@ -70,7 +70,7 @@ var remoteKeys = []Key{
 		"First pause after a failure."},
 	{
 		"remote.log.manager.task.retry.jitter", double, new("0.2"), between(0, 0.5), Unlisted,
-		"Share of chance in the pauses after failures.",
+		"Fraction of chance in the pauses after failures.",
 	},
 	{"remote.log.manager.thread.pool.size", integer, new("2"), atLeast(1), 0, "Threads of the manager."},
 	{"remote.log.reader.max.pending.tasks", integer, new("100"), atLeast(1), 0, "Remote reads that may wait."},

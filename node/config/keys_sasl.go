@@ -19,7 +19,7 @@ var saslKeys = []Key{
 	},
 	{
 		"sasl.kerberos.ticket.renew.window.factor", double, new("0.8"), nil, PerBroker,
-		"Share of a ticket's life after which it is renewed.",
+		"Fraction of a ticket's life after which it is renewed.",
 	},
 	{"sasl.login.callback.handler.class", class, nil, nil, Supported, "A Java class that answers for a login."},
 	{"sasl.login.class", class, nil, nil, 0, "A Java class that logs in."},
@@ -32,7 +32,7 @@ var saslKeys = []Key{
 	{"sasl.login.refresh.min.period.seconds", short, new("60"), nil, PerBroker, "Shortest time between two renewals."},
 	{
 		"sasl.login.refresh.window.factor", double, new("0.8"), nil, PerBroker,
-		"Share of a credential's life after which it is renewed.",
+		"Fraction of a credential's life after which it is renewed.",
 	},
 	{
 		"sasl.login.refresh.window.jitter", double, new("0.05"), nil, PerBroker,

@@ -78,7 +78,7 @@ var topicKeys = sortedKeys([]Key{
 	},
 	{
 		"min.cleanable.dirty.ratio", double, new("0.5"), between(0, 1), Supported,
-		"Share of uncompacted records at which compaction starts.",
+		"Fraction of uncompacted records at which compaction starts.",
 	},
 	{"min.compaction.lag.ms", long, new("0"), atLeast(0), Supported, "Minimum age of records that are compacted."},
 	{"min.insync.replicas", integer, new("1"), atLeast(1), Supported,

@@ -11,7 +11,7 @@ import (
 	"odradek/node/wire"
 )
 
-// minClientMemory is how much one connection may have in memory before its share is checked.
+// minClientMemory is how much one connection may have in memory before its allowance is checked.
 const minClientMemory = 64 << 10
 
 // minNodeMemory is the least limit for the connections of other nodes. It is enough for the largest frames of two.
@@ -111,9 +111,9 @@ func (c *conn) releaseMemory() bool {
 	return true
 }
 
-// isAboveShare reports whether a connection has more in memory than is left for all others. An
+// isAboveAllowance reports whether a connection has more in memory than is left for all others. An
 // incomplete request does not count: the rest of it must be read.
-func (c *conn) isAboveShare() bool {
+func (c *conn) isAboveAllowance() bool {
 	c.memory.mu.Lock()
 	used, pool := int64(c.memory.total-c.memory.incomplete), c.memory.pool
 	c.memory.mu.Unlock()

@@ -49,7 +49,7 @@ func TestUnreadResponsesOfAllClientsHaveALimit(t *testing.T) {
 	}
 }
 
-func TestNoMoreIsReadFromAClientAboveItsShare(t *testing.T) {
+func TestNoMoreIsReadFromAClientAboveItsAllowance(t *testing.T) {
 	const size = 3 << 20
 	received := 0
 	much := sendLarge(size)

@@ -90,7 +90,7 @@ func newConn(h *host, socket net.Conn, mailbox *mailbox) (*conn, error) {
 	c := &conn{socket: half, stream: half, rawConn: raw, mailbox: mailbox, host: h}
 	c.startWrite = c.write
 	c.gate.changed.L = &c.gate.mu
-	c.gate.isAboveShare = c.isAboveShare
+	c.gate.isAboveAllowance = c.isAboveAllowance
 	c.openHalves.Store(2)
 	c.recordActivity()
 	return c, nil

@@ -19,12 +19,12 @@ type gate struct {
 	paused  bool
 	closed  bool // for good
 
-	isAboveShare func() bool // see conn.isAboveShare; nil: no limit
+	isAboveAllowance func() bool // see conn.isAboveAllowance; nil: no limit
 }
 
 // isBlocked reports whether the reader has to wait.
 func (g *gate) isBlocked() bool {
-	return (g.isAboveShare != nil && g.isAboveShare()) || g.isFull()
+	return (g.isAboveAllowance != nil && g.isAboveAllowance()) || g.isFull()
 }
 
 // isFull reports whether the machine has to process requests before more are read.

@@ -12,7 +12,7 @@ import (
 )
 
 // maxDelayedCloses is the number of refused connections that wait to be closed. Each has a descriptor
-// outside of descriptorShares. Further ones are closed at once.
+// outside of descriptorAllowances. Further ones are closed at once.
 const maxDelayedCloses = maxOtherDescriptors / 2
 
 // connectionRates are the limits for new connections of clients, shared by all listeners.

@@ -14,11 +14,11 @@ const drainTimeout = 500 * time.Millisecond
 
 // connections are the open connections of a node, with the limits for accepted ones.
 type connections struct {
-	slots       chan struct{}      // one for each client connection; nil: unlimited
-	perIP       int                // 0: unlimited
-	overrides   map[netip.Addr]int // of perIP, see Config.ConnectionsByIP
-	descriptors descriptorShares   // for connections
-	open        sync.WaitGroup     // counts the connections
+	slots       chan struct{}        // one for each client connection; nil: unlimited
+	perIP       int                  // 0: unlimited
+	overrides   map[netip.Addr]int   // of perIP, see Config.ConnectionsByIP
+	descriptors descriptorAllowances // for connections
+	open        sync.WaitGroup       // counts the connections
 	nodes       nodeAddresses
 
 	mu          sync.Mutex
@@ -37,7 +37,7 @@ var (
 func newConnections(cfg Config) *connections {
 	c := &connections{
 		perIP: cfg.MaxConnectionsPerIP, overrides: cfg.ConnectionsByIP,
-		descriptors: shareDescriptors(cfg.MaxDescriptors),
+		descriptors: divideDescriptors(cfg.MaxDescriptors),
 		all:         map[*conn]struct{}{}, controllers: map[*conn]struct{}{}, byIP: map[netip.Addr]int{},
 	}
 	if cfg.MaxConnections > 0 {

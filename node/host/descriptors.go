@@ -10,22 +10,22 @@ import (
 	"odradek/node/env"
 )
 
-// descriptorShares divides the file descriptors of the process, so that connections leave enough of
+// descriptorAllowances divides the file descriptors of the process, so that connections leave enough of
 // them for files.
-type descriptorShares struct {
+type descriptorAllowances struct {
 	files       int // for the open files of the file cache
 	clients     int // for connections of clients
 	controllers int // for connections of other controllers
 	// The rest is for listeners, outgoing connections, and directories that are being read.
 }
 
-// maxOtherDescriptors is the largest number of descriptors that no share includes.
+// maxOtherDescriptors is the largest number of descriptors that no allowance includes.
 const maxOtherDescriptors = 64
 
-// shareDescriptors returns the shares of limit descriptors.
-func shareDescriptors(limit int) descriptorShares {
+// divideDescriptors returns the allowances of limit descriptors.
+func divideDescriptors(limit int) descriptorAllowances {
 	shared := limit - min(limit/4, maxOtherDescriptors)
-	return descriptorShares{files: shared / 2, clients: shared * 3 / 8, controllers: shared / 8}
+	return descriptorAllowances{files: shared / 2, clients: shared * 3 / 8, controllers: shared / 8}
 }
 
 // descriptorLimit returns the number of file descriptors that the process may have. The Go runtime

@@ -78,16 +78,16 @@ func (n *node) isServed(t *testing.T, from string) bool {
 
 func TestConnectionsLeaveDescriptorsForFilesAndOtherAddresses(t *testing.T) {
 	n := startNode(t, Config{MaxDescriptors: 128}, lifecycle(echo))
-	share := shareDescriptors(128).clients
+	allowance := divideDescriptors(128).clients
 	total := 0
 	for _, address := range []string{"127.0.0.1", "127.0.0.2", "127.0.0.3"} {
 		served := 0
-		for served < share && n.isServed(t, address) {
+		for served < allowance && n.isServed(t, address) {
 			served++
 		}
 		total += served
-		if served == 0 || total >= share {
-			t.Fatalf("%s got %d connections, all %d of %d", address, served, total, share)
+		if served == 0 || total >= allowance {
+			t.Fatalf("%s got %d connections, all %d of %d", address, served, total, allowance)
 		}
 	}
 	if !n.logged("ulimit -n") || len(n.lines) != 1 {
@@ -95,15 +95,15 @@ func TestConnectionsLeaveDescriptorsForFilesAndOtherAddresses(t *testing.T) {
 	}
 }
 
-func TestControllersHaveTheirOwnShareOfDescriptors(t *testing.T) {
+func TestControllersHaveTheirOwnAllowanceOfDescriptors(t *testing.T) {
 	n := startNode(t, Config{MaxDescriptors: 128, Listeners: []Listener{
 		{Name: "CONTROLLER", Addr: "127.0.0.1:0", Controller: true}, {Name: "CLIENT", Addr: "127.0.0.1:0"},
 	}}, identifying(echo))
-	for range shareDescriptors(128).controllers {
+	for range divideDescriptors(128).controllers {
 		n.dial(t).roundTrip("node")
 	}
 	if n.isServed(t, "127.0.0.1") {
-		t.Error("controllers get more than their share")
+		t.Error("controllers get more than their allowance")
 	}
 	n.addrs[0] = n.addrs[1]
 	if !n.isServed(t, "127.0.0.1") {

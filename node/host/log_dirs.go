@@ -24,11 +24,11 @@ type logDir struct {
 	isStalled   bool         // used only by checkStall
 }
 
-// newLogDirs returns the directories of a node, each with its share of the file descriptors, and the file system for
+// newLogDirs returns the directories of a node, each with its part of the file descriptors, and the file system for
 // all other paths.
 func newLogDirs(cfg Config) (dirs []*logDir, other FileSystem) {
 	newCache := func() *fileCache {
-		files := newFileCache(cfg.FileSystem, max(shareDescriptors(cfg.MaxDescriptors).files/max(len(cfg.Dirs), 1), 1))
+		files := newFileCache(cfg.FileSystem, max(divideDescriptors(cfg.MaxDescriptors).files/max(len(cfg.Dirs), 1), 1))
 		files.log.log = cfg.Log
 		return files
 	}

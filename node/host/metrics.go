@@ -57,8 +57,8 @@ func (h *host) addConnections(out *metrics.Samples) {
 // workers returns the shards, or machine 0 if there are none.
 func (h *host) workers() []*runner { return h.runners[min(1, len(h.runners)-1):] }
 
-// addIdleShare adds the share of the time in which the machine waited for events.
-func (r *runner) addIdleShare(out *metrics.Samples) {
+// addIdleFraction adds the fraction of the time in which the machine waited for events.
+func (r *runner) addIdleFraction(out *metrics.Samples) {
 	if slices.Contains(r.host.workers(), r) {
 		idle := max(0, 1-r.busy.Rate(r.host.uptime())/float64(time.Second))
 		out.AddFloat(metrics.HandlerIdle, idle)

@@ -82,7 +82,7 @@ func (m *Monitor) probe(ctx context.Context, kind env.ProbeKind, runners []*runn
 // finishProbe passes a result to the caller of probe.
 func (r *runner) finishProbe(e env.ProbeResult) {
 	if samples, ok := e.Body.(*metrics.Samples); ok {
-		r.addIdleShare(samples)
+		r.addIdleFraction(samples)
 	}
 	r.probes[e.ID] <- e.Body
 	delete(r.probes, e.ID)

@@ -196,13 +196,13 @@ var (
 	UncleanableBytes = define(Gauge, "kafka_log_logcleanermanager_uncleanable_bytes",
 		"Bytes of those logs that are not compacted.")
 	MaxDirtyPercent = define(MaxGauge, "kafka_log_logcleanermanager_max_dirty_percent",
-		"Largest share of a log that is not compacted, from 0 to 100.")
+		"Largest percentage of a log that is not compacted, from 0 to 100.")
 	TimeSinceCleanerRun = define(MaxGauge, "kafka_log_logcleanermanager_time_since_last_run_ms",
 		"Time since the cleaner last looked for work.")
 	CleanerBufferPercent = define(MaxGauge, "kafka_log_logcleaner_max_buffer_utilization_percent",
 		"Use of the offset map in the last cleaning, from 0 to 100.")
 	CleanerRecopyPercent = define(MaxGauge, "kafka_log_logcleaner_cleaner_recopy_percent",
-		"Share of the bytes that the last cleaning kept, from 0 to 100.")
+		"Percentage of the bytes that the last cleaning kept, from 0 to 100.")
 	MaxCleanTime = define(MaxGauge, "kafka_log_logcleaner_max_clean_time_secs",
 		"Duration of the last cleaning.")
 	MaxCompactionDelay = define(MaxGauge, "kafka_log_logcleaner_max_compaction_delay_secs",
@@ -282,9 +282,9 @@ var (
 	Connections = define(Gauge, "kafka_server_socket_server_metrics_connection_count",
 		"Accepted connections, by the index of their machine.", "listener", "networkProcessor")
 	HandlerIdle = define(MeanGauge, "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
-		"Share of the time in which the shards wait for work, from 0 to 1.")
+		"Fraction of the time in which the shards wait for work, from 0 to 1.")
 	NetworkIdle = define(MeanGauge, "kafka_network_socketserver_networkprocessoravgidle_percent",
-		"Also the idle share of the shards: there are no network threads.")
+		"Also the idle fraction of the shards: there are no network threads.")
 	DiskReadBytes = define(Gauge, "kafka_server_kafkaserver_linux_disk_read_bytes",
 		"Bytes that the process has read from disks; only on Linux.")
 	DiskWriteBytes = define(Gauge, "kafka_server_kafkaserver_linux_disk_write_bytes",

@@ -26,7 +26,7 @@ const (
 //
 // Each log has one turn in a round, so that one that is always dirty does not starve the others. A topic that has used
 // cleanerTurn is skipped for the rest of the round. A cleaning that takes longer continues beside the rounds; only one
-// does so at a time. The shards of a node have equal shares of the memory and of the rate limit.
+// does so at a time. The shards of a node have equal parts of the memory and of the rate limit.
 type cleaner struct {
 	shard        *shard
 	replicas     *replicaTable
@@ -41,7 +41,7 @@ type cleaner struct {
 	backoff      time.Duration            // log.cleaner.backoff.ms
 	nanosPerByte float64                  // of the rate limit
 	busyUntil    time.Duration            // when the rate limit allows the bytes so far
-	restUntil    time.Duration            // when the share of time allows the work so far
+	restUntil    time.Duration            // when the part of time allows the work so far
 	metrics      cleanerMetrics
 }
 

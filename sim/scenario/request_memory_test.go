@@ -9,7 +9,7 @@ import (
 	"odradek/sim/world"
 )
 
-// Consumers and a producer on one host are one client of a shard. The fetches use more than its share of memory.
+// Consumers and a producer on one host are one client of a shard. The fetches use more than its part of memory.
 func TestAProduceDoesNotWaitForFetches(t *testing.T) {
 	w := world.NewWorld(3)
 	w.Knobs = env.Knobs{RunningBytes: 8000}

@@ -33,7 +33,7 @@ type Backlog struct {
 	Horizon                int64 // when the next tombstone or marker expires
 }
 
-// DirtyRatio returns the dirty share of the bytes that can be compacted.
+// DirtyRatio returns the dirty fraction of the bytes that can be compacted.
 func (b Backlog) DirtyRatio() float64 {
 	return float64(b.DirtyBytes) / float64(max(b.CleanBytes+b.DirtyBytes, 1))
 }

@@ -53,7 +53,7 @@ type Log interface {
 // Options are the resources of a cleaning.
 type Options struct {
 	MapBytes    int64              // memory for the keys of dirty records
-	LoadFactor  float64            // share of that memory that may be filled
+	LoadFactor  float64            // fraction of that memory that may be filled
 	BufferBytes int                // written at a time
 	MayRoll     bool               // the active segment is closed if it is older than max.compaction.lag.ms
 	Compressor  *record.Compressor // for this cleaning alone

@@ -1,7 +1,7 @@
 package core
 
 // A task that reads a repartition topic keeps the records of fast senders in memory until the slowest
-// one has caught up. So a sender pauses when it has written a share of Worker.bufferBytes that is ahead
+// one has caught up. So a sender pauses when it has written a part of Worker.bufferBytes that is ahead
 // of the slowest sender to the same topic.
 //
 // This cannot deadlock. Take the tasks with the lowest position, and of them one in the earliest stage.

@@ -16,7 +16,7 @@ import (
 //
 // A client may use as much as is left for all others. Beyond that its requests wait, in the order of their arrival,
 // and count as the memory of their connections (env.Holding). So does a JoinGroup or SyncGroup that has started, unless
-// memory is hardly used: it waits for requests of other members, which its share could keep from starting. It then
+// memory is hardly used: it waits for requests of other members, which its allowance could keep from starting. It then
 // goes on after its client has disconnected.
 const (
 	minRunningBytes = 64 << 20 // least limit of a shard for memory, and for fetch memory
@@ -29,13 +29,13 @@ const (
 	smallRequest  = 1 << 10 // bytes up to which a request never waits for memory, unless it is a Produce
 )
 
-// shares is one resource of a shard.
+// allowances is one resource of a shard.
 //
-// Invariant: byClient has the shares that are used or blocked; blocked has those with waiting connections.
-type shares struct {
+// Invariant: byClient has the allowances that are used or blocked; blocked has those with waiting connections.
+type allowances struct {
 	limit, total int
-	byClient     map[clientKey]*share
-	blocked      queue[*share]
+	byClient     map[clientKey]*allowance
+	blocked      queue[*allowance]
 	hasTurn      bool // a turn will look for a waiting request that may start
 }
 
@@ -45,7 +45,7 @@ type clientKey struct {
 	budget          env.Budget // the fetches of a follower never wait, and would starve the other requests of its node
 }
 
-// clientKey returns the client of a connection. A principal that has logged in has one share for all its hosts.
+// clientKey returns the client of a connection. A principal that has logged in has one allowance for all its hosts.
 func (c *conn) clientKey() clientKey {
 	if c.principal != wire.Anonymous && c.budget == env.ClientBudget {
 		return clientKey{principal: c.principal}
@@ -53,8 +53,8 @@ func (c *conn) clientKey() clientKey {
 	return clientKey{c.principal, c.host, c.budget}
 }
 
-// share is the part of one client.
-type share struct {
+// allowance is the part of one client.
+type allowance struct {
 	key     clientKey
 	used    int
 	waiting queue[*conn]
@@ -62,11 +62,13 @@ type share struct {
 
 // claim is what a call uses of a resource.
 type claim struct {
-	amount int
-	share  *share // nil: it counts only in the total
+	amount    int
+	allowance *allowance // nil: it counts only in the total
 }
 
-func newShares(limit int) shares { return shares{limit: limit, byClient: map[clientKey]*share{}} }
+func newAllowances(limit int) allowances {
+	return allowances{limit: limit, byClient: map[clientKey]*allowance{}}
+}
 
 // isDescription reports whether a few bytes of a request can make other shards copy much of their state.
 func isDescription(key int16) bool {
@@ -85,19 +87,19 @@ func waitsForMembers(key int16) bool {
 }
 
 // memoryFor returns the resource that has the memory for the requests of an API.
-func (cs *connections) memoryFor(key int16) *shares {
+func (cs *connections) memoryFor(key int16) *allowances {
 	if key == int16(kmsg.Fetch) || key == int16(kmsg.ShareFetch) {
 		return &cs.fetchMemory
 	}
 	return &cs.memory
 }
 
-// claimShares counts a call that starts.
-func (cs *connections) claimShares(k *call) {
+// claimAllowances counts a call that starts.
+func (cs *connections) claimAllowances(k *call) {
 	c := k.conn
 	key := c.clientKey()
 	k.memory = cs.memoryFor(k.req.Key).claim(key, callBytes+len(k.frame)+decodedFactor*k.req.DecodedBytes)
-	if k.memory.share != nil && waitsForMembers(k.req.Key) {
+	if k.memory.allowance != nil && waitsForMembers(k.req.Key) {
 		cs.memory.release(&k.memory)
 		k.heldBytes = callBytes + len(k.frame) + k.req.DecodedBytes
 		c.runningBytes += k.heldBytes
@@ -107,8 +109,8 @@ func (cs *connections) claimShares(k *call) {
 	}
 }
 
-// releaseShares ends the counting of a finished call, and drops its request. It may be called again.
-func (cs *connections) releaseShares(k *call) {
+// releaseAllowances ends the counting of a finished call, and drops its request. It may be called again.
+func (cs *connections) releaseAllowances(k *call) {
 	k.frame = nil // the partition may refer to a Produce that has timed out
 	if k.produce != nil {
 		clear(k.produce.parts)
@@ -123,14 +125,14 @@ func (cs *connections) releaseShares(k *call) {
 }
 
 // claim adds to what a client uses. While the resource is hardly used it does not look up the client.
-func (all *shares) claim(key clientKey, amount int) claim {
+func (all *allowances) claim(key clientKey, amount int) claim {
 	all.total += amount
 	if all.total <= all.limit/16 {
 		return claim{amount: amount}
 	}
 	own := all.byClient[key]
 	if own == nil {
-		own = &share{key: key}
+		own = &allowance{key: key}
 		all.byClient[key] = own
 	}
 	own.used += amount
@@ -138,47 +140,47 @@ func (all *shares) claim(key clientKey, amount int) claim {
 }
 
 // release removes a claim, and sets it to zero.
-func (all *shares) release(c *claim) {
+func (all *allowances) release(c *claim) {
 	all.total -= c.amount
-	if c.share != nil {
-		c.share.used -= c.amount
-		all.removeIfUnused(c.share)
+	if c.allowance != nil {
+		c.allowance.used -= c.amount
+		all.removeIfUnused(c.allowance)
 	}
 	*c = claim{}
 }
 
-func (all *shares) removeIfUnused(own *share) {
+func (all *allowances) removeIfUnused(own *allowance) {
 	if own.used == 0 && own.waiting.len() == 0 {
 		delete(all.byClient, own.key)
 	}
 }
 
 // isScarce reports whether so much is used that requests may have to wait soon.
-func (all *shares) isScarce() bool { return all.total > all.limit/4 }
+func (all *allowances) isScarce() bool { return all.total > all.limit/4 }
 
 // hasRoom reports whether a client may start a request. Others cannot take a small part of the limit from it.
-func (all *shares) hasRoom(own *share) bool {
+func (all *allowances) hasRoom(own *allowance) bool {
 	return own.used <= max(all.limit-all.total, all.limit/64)
 }
 
-// mustWaitForShare reports whether the next request of a connection waits for other requests of its client.
+// mustWaitForAllowance reports whether the next request of a connection waits for other requests of its client.
 // Followers never wait.
-func (cs *connections) mustWaitForShare(c *conn) bool {
-	if c.waitsForShare || c.waitsForTurn || c.budget == env.NodeBudget {
-		return c.waitsForShare
+func (cs *connections) mustWaitForAllowance(c *conn) bool {
+	if c.waitsForAllowance || c.waitsForTurn || c.budget == env.NodeBudget {
+		return c.waitsForAllowance
 	}
 	key := c.nextKey()
 	if isDescription(key) {
 		cs.waitUnlessRoom(c, &cs.descriptions)
 	}
-	if !c.waitsForShare && (key == wire.Produce || len(c.nextFrame()) > smallRequest) {
+	if !c.waitsForAllowance && (key == wire.Produce || len(c.nextFrame()) > smallRequest) {
 		cs.waitUnlessRoom(c, cs.memoryFor(key))
 	}
-	return c.waitsForShare
+	return c.waitsForAllowance
 }
 
 // waitUnlessRoom adds a connection to those that wait, if its client has no room or an earlier request waits.
-func (cs *connections) waitUnlessRoom(c *conn, all *shares) {
+func (cs *connections) waitUnlessRoom(c *conn, all *allowances) {
 	if all.total <= all.limit/2 && all.blocked.len() == 0 {
 		return
 	}
@@ -194,11 +196,11 @@ func (cs *connections) waitUnlessRoom(c *conn, all *shares) {
 		all.blocked.push(own)
 	}
 	own.waiting.push(c)
-	c.waitsForShare = true
+	c.waitsForAllowance = true
 }
 
 // scheduleWaiting takes a turn for the requests that wait for a resource.
-func (cs *connections) scheduleWaiting(all *shares) {
+func (cs *connections) scheduleWaiting(all *allowances) {
 	if all.blocked.len() == 0 || all.hasTurn {
 		return
 	}
@@ -209,7 +211,7 @@ func (cs *connections) scheduleWaiting(all *shares) {
 		if c == nil {
 			return
 		}
-		c.waitsForShare = false
+		c.waitsForAllowance = false
 		if !c.closed && c.waiting.len() > 0 && cs.canStart(c) {
 			cs.startNext(c)
 		}
@@ -219,7 +221,7 @@ func (cs *connections) scheduleWaiting(all *shares) {
 }
 
 // popWaiting removes and returns the first waiting connection of the next client that has room, or nil.
-func (all *shares) popWaiting() (c *conn) {
+func (all *allowances) popWaiting() (c *conn) {
 	for left := all.blocked.len(); left > 0 && c == nil; left-- {
 		own := all.blocked.pop()
 		if all.hasRoom(own) {

@@ -43,7 +43,7 @@ func padded(req kmsg.Request, tags *kmsg.Tags) kmsg.Request {
 	return req
 }
 
-func TestAClientGetsOnlyItsShareOfRunningRequests(t *testing.T) {
+func TestAClientGetsOnlyItsAllowanceOfRunningRequests(t *testing.T) {
 	const conns = 100
 	produce, fetch := &kmsg.ProduceRequest{Version: 9}, &kmsg.FetchRequest{Version: 12}
 	for _, c := range []struct {
@@ -79,7 +79,7 @@ func TestAClientGetsOnlyItsShareOfRunningRequests(t *testing.T) {
 			if finished := s.finishAll(held); finished != conns+1 {
 				t.Errorf("%d of %d requests have run", finished, conns+1)
 			}
-			for _, all := range []shares{s.conns.memory, s.conns.fetchMemory, s.conns.descriptions} {
+			for _, all := range []allowances{s.conns.memory, s.conns.fetchMemory, s.conns.descriptions} {
 				if all.total+len(all.byClient) != 0 {
 					t.Errorf("still counted: %+v", all)
 				}
