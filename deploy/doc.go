@@ -1,6 +1,6 @@
 // Package deploy has the files that install and run Odradek, each directory with its tests.
 //
-//	odradek --+--> image --+--> kubernetes    manifests for a cluster of three
+//	odradek --+--> image --+--> kubernetes    Helm chart for a cluster of three
 //	          |            '--> monitoring    compose file with Prometheus and Grafana
 //	          '--> debian                     package with a systemd unit
 //

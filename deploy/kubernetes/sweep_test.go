@@ -2,6 +2,7 @@ package kubernetes_test
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"testing"
 
@@ -10,7 +11,11 @@ import (
 
 func TestTheSweepHasAPodForEachShard(t *testing.T) {
 	var job batch.Job
-	decode(t, "sweep/job.yaml", batch.SchemeGroupVersion, &job)
+	text, err := os.ReadFile("sweep/job.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	decode(t, string(text), batch.SchemeGroupVersion, &job)
 	shard := fmt.Sprintf("--shard=$(JOB_COMPLETION_INDEX)/%d", *job.Spec.Completions)
 	command := job.Spec.Template.Spec.Containers[0].Command
 	if *job.Spec.CompletionMode != batch.IndexedCompletion || !slices.Contains(command, shard) {

@@ -2,13 +2,13 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: odradek-nodes
+  name: {{ .Release.Name }}-nodes
 spec:
   clusterIP: None
   # Nodes must find each other before they can become ready.
   publishNotReadyAddresses: true
   selector:
-    app.kubernetes.io/name: odradek
+    {{- include "odradek.labels" . | nindent 4 }}
   ports:
     - name: kafka
       port: 9092

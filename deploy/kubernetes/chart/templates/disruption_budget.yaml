@@ -2,9 +2,9 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: odradek
+  name: {{ .Release.Name }}
 spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      app.kubernetes.io/name: odradek
+      {{- include "odradek.labels" . | nindent 6 }}
