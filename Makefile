@@ -21,6 +21,12 @@ demo:
 docs:
 	$(GO) test -vet=off -count=1 ./cmd/odradek -run 'TestGuides/(readme|testing)' -seed-output $(or $(SEED_OUTPUT),update)
 
+# Builds the documentation into a site with a search, in bin/site. Needs Python 3, and installs MkDocs
+# from PyPI. It fails if a link is broken, or a page is missing in docs/site/mkdocs.yml.
+.PHONY: site
+site:
+	docs/site/build
+
 # Required for every change: all tests in short form, including the golden scripts recorded
 # from Apache Kafka, and some simulated seeds. The run is deterministic and takes less than 5
 # minutes on two slow cores, including the build. `make verify` runs all cases of long tests.

@@ -71,7 +71,7 @@ func (c *cluster) each(steps ...func(*server)) {
 	}
 }
 
-// migration is a cluster under load that follows the procedures of docs/operate/running.md.
+// migration is a cluster under load that follows the procedures of docs/operate/security.md.
 type migration struct {
 	*cluster
 	files     *credentials

@@ -18,6 +18,7 @@ contents:
   - {src: docs/operate/*.md, dst: /usr/share/doc/odradek/operate/, file_info: {mode: 0644}}
   - {src: docs/reference/*.md, dst: /usr/share/doc/odradek/reference/, file_info: {mode: 0644}}
   - {src: docs/internals/*.md, dst: /usr/share/doc/odradek/internals/, file_info: {mode: 0644}}
+  - {src: docs/README.md, dst: /usr/share/doc/odradek/README.md, file_info: {mode: 0644}}
   - {src: LICENSE, dst: /usr/share/doc/odradek/copyright, file_info: {mode: 0644}}
   - {src: NOTICE, dst: /usr/share/doc/odradek/NOTICE, file_info: {mode: 0644}}
 scripts:

@@ -1,4 +1,4 @@
-# Alert rules for jobs whose name begins with "odradek". docs/operate/running.md explains each.
+# Alert rules for jobs whose name begins with "odradek". docs/operate/monitoring.md explains each.
 groups:
   - name: odradek
     rules:

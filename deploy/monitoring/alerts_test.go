@@ -59,10 +59,10 @@ func readAlerts(t *testing.T) map[string]string {
 }
 
 func TestEachAlertIsExplained(t *testing.T) {
-	page := string(readFile(t, "../../docs/operate/running.md"))
+	page := string(readFile(t, "../../docs/operate/monitoring.md"))
 	for name := range readAlerts(t) {
 		if !strings.Contains(page, "| `"+name+"` |") {
-			t.Errorf("docs/operate/running.md does not explain %s", name)
+			t.Errorf("docs/operate/monitoring.md does not explain %s", name)
 		}
 	}
 }

@@ -72,7 +72,7 @@ func TestAnOutsideModuleUsesTheLibraryAndKafkatestAsDocumented(t *testing.T) {
 	dir := t.TempDir()
 	link(t, "../..", dir+"/odradek")
 	must(t, os.CopyFS(dir+"/shop", os.DirFS("../examples/retail")))
-	script, _ := transcript(t, "../../README.md", "## Stream processing", "\n## ")
+	script, _ := transcript(t, "../../docs/develop/streams.md", "## Import the library", "\n## ")
 	runScript(t, dir+"/shop", "go mod init example.com/shop\n"+script+`go test .
 		mkdir broker; cp ../odradek/kafkatest/cluster_test.go broker
 		go mod edit -replace odradek=../odradek; go mod tidy; go test ./broker`)
