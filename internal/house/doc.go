@@ -14,7 +14,7 @@
 //	terms_storage_mark.go       "mark" has one meaning in node and sim
 //	doc_comments.go             the comment on a function or type begins with its name
 //	file_names.go               file names are words_with_underscores
-//	doc_links.go                files and directories that the documents name exist
+//	doc_links.go                the files, pages and headings that documents and code name exist
 //	rapid_seeds.go              rapid tests draw the same cases in every run
 //	sizes.go                    a file has at most 600 lines, a type at most 80 methods
 //	line_length.go              a line has at most 120 columns, except in tables

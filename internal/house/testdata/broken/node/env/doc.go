@@ -10,3 +10,5 @@ type Time int64
 func Now() Time {
 	return Time(time.Now().UnixNano()) // want determinism: time.Now
 }
+
+// The guide is docs/moved.md. // want link: does not exist
