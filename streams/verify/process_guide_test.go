@@ -62,7 +62,7 @@ func TestTheCommandsOfTheGuideHaveTheOutputShown(t *testing.T) {
 	dir, addr := t.TempDir(), startBrokers(t, 1).Nodes[0].Addr
 	link(t, brokerBinary, dir+"/bin/odradek")
 	link(t, "..", dir+"/streams")
-	script, want := transcript(t, "../../docs/streams.md", "# ", "## Verification")
+	script, want := transcript(t, "../../docs/develop/streams.md", "# ", "## Verification")
 	script = regexp.MustCompile(`bin/odradek [^|>\n]*`).ReplaceAllString(script, "$0 -b "+addr+" ")
 	script = regexp.MustCompile(`bin/(wordcount|shop) `).ReplaceAllString(script, "$0 -brokers "+addr+" ")
 	equal(t, runScript(t, dir, script), want)
@@ -72,7 +72,7 @@ func TestAnOutsideModuleUsesTheLibraryAndKafkatestAsDocumented(t *testing.T) {
 	dir := t.TempDir()
 	link(t, "../..", dir+"/odradek")
 	must(t, os.CopyFS(dir+"/shop", os.DirFS("../examples/retail")))
-	script, _ := transcript(t, "../../README.md", "## Stream processing", "\n## ")
+	script, _ := transcript(t, "../../docs/develop/streams.md", "## Import the library", "\n## ")
 	runScript(t, dir+"/shop", "go mod init example.com/shop\n"+script+`go test .
 		mkdir broker; cp ../odradek/kafkatest/cluster_test.go broker
 		go mod edit -replace odradek=../odradek; go mod tidy; go test ./broker`)
