@@ -5,7 +5,7 @@ import "strings"
 // packageRoots are the packages of docs/internals/design.md; each may have packages below it.
 var packageRoots = []string{
 	"cmd/odradek",
-	"node/assert",
+	"node/assert", "node/probe",
 	"node/recovery", "node/adopt", "node/tier", "node/share", "node/delivery",
 	"node/env", "node/record", "node/wire", "node/storage", "node/partition", "node/quorum", "node/meta",
 	"node/machine", "node/metrics", "node/local", "node/logdir", "node/message", "node/controller", "node/replicas",
