@@ -198,6 +198,9 @@ func (s *survey) tryPool(ctx context.Context, seed uint64, clean seedReport, poo
 // runSeed runs a seed with some mutants.
 func (s *survey) runSeed(ctx context.Context, seed uint64, on []*subject) (r seedReport, err error) {
 	binary, args := s.binary, append(strings.Fields(s.simulatorFlags), "-report", "-seed", fmt.Sprint(seed))
+	if s.runs != nil {
+		args = append([]string{"-report"}, s.runs[seed%uint64(len(s.runs))]...)
+	}
 	for _, x := range on {
 		binary, args = cmp.Or(x.ownBinary, binary), append(args, "-on", strconv.Itoa(x.number))
 	}

@@ -37,6 +37,9 @@ type RunOptions struct {
 	LogTo, TraceTo io.Writer
 }
 
+// ProbeSituation begins the names of situations that are probes of the node.
+const ProbeSituation = "probe "
+
 // Sighting says where and when a run was in a situation.
 type Sighting struct {
 	Name string
@@ -54,7 +57,12 @@ func Run(seed uint64, o RunOptions) Verdict {
 	r.w, r.clients = w, driver.NewDriver(w, k.Workload, k.Conditions(), plan)
 	defer func() { r.clients.Close() }()
 	v := Verdict{Seed: seed, Params: k, Plan: plan, Probes: map[string]int{}}
-	probe.Observe(func(name string) { v.Probes[name]++ })
+	probe.Observe(func(name string) {
+		v.Probes[name]++
+		if w.OnSituation != nil && w.Stepping != nil {
+			w.OnSituation(w.Stepping, ProbeSituation+name)
+		}
+	})
 	defer probe.Observe(nil)
 	r.budget = campaign.NewLossBudget(w, k, r.clients)
 	w.OnFault = func(f faults.Fault) {

@@ -40,7 +40,9 @@ func main() {
 	debug.SetGCPercent(1000)
 	debug.SetMemoryLimit(512 << 20)
 	o := parseFlags()
-	if o.reports {
+	if o.reports && o.guided {
+		o.listGuided()
+	} else if o.reports {
 		for _, seed := range o.first {
 			printJSON(reportOf(sim.Run(seed, o.run)))
 		}
@@ -137,4 +139,13 @@ func (o *options) searchGuided() *failure {
 		}
 	}
 	return nil
+}
+
+// listGuided prints the flags that repeat each run of a guided search.
+func (o *options) listGuided() {
+	guided := search.NewGuided(0, o.run)
+	for range o.seeds {
+		v := guided.Run()
+		printJSON([]string{"-seed", fmt.Sprint(v.Seed), "-params", v.Params.String(), "-plan", v.Plan.OneLine()})
+	}
 }

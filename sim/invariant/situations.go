@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"fmt"
 	"slices"
 
 	"odradek/node/meta"
@@ -64,6 +65,8 @@ func (x *Checker) reportSituation(n *world.Node, was, now replicaView) {
 		x.w.OnSituation(n, "acts in an old leader epoch")
 	default:
 		x.w.OnSituation(n, event+p.divergence.describe(p.current))
+		x.w.OnSituation(n, fmt.Sprintf("%s with ISR %d, ELR %d, proposing %t, committed end %t", event,
+			len(p.current.ISR), len(p.current.ELR), now.proposing, now.highWatermark == now.end))
 	}
 }
 

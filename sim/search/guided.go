@@ -20,7 +20,7 @@ import (
 //	new seed --> run --> situations --choose a rare one--> the same run until then, other faults after
 //	                         ^-----------------------------------------------------------------'
 //
-// A situation is a state that the Inspector reports, or a kind of log line. The same first seed
+// A situation is a state that the Inspector reports, a probe, or a pair of them. The same first seed
 // gives the same search.
 type Guided struct {
 	options    sim.RunOptions
@@ -56,9 +56,19 @@ func (s *Guided) Run() sim.Verdict {
 	}
 	var reached []sim.Sighting
 	seen := map[string]bool{}
-	o.OnSituation = func(x sim.Sighting) {
+	note := func(x sim.Sighting) {
 		if x.At > from && !seen[x.Name] {
 			reached, seen[x.Name] = append(reached, x), true
+		}
+	}
+	var lastProbe sim.Sighting
+	o.OnSituation = func(x sim.Sighting) {
+		note(x)
+		if strings.HasPrefix(x.Name, sim.ProbeSituation) && x.Name != lastProbe.Name {
+			if lastProbe.Name != "" && x.At-lastProbe.At < pairTime {
+				note(sim.Sighting{Name: pairSituation + lastProbe.Name + ", " + x.Name, Node: x.Node, At: x.At})
+			}
+			lastProbe = x
 		}
 	}
 	v := sim.Run(seed, o)
@@ -67,6 +77,12 @@ func (s *Guided) Run() sim.Verdict {
 	}
 	return v
 }
+
+// Two probes within pairTime are a situation, too.
+const (
+	pairTime      = 200 * time.Millisecond
+	pairSituation = "pair "
+)
 
 // allowsMoreFaults reports whether the guarantees hold under any faults that lose no storage.
 func allowsMoreFaults(k campaign.Params) bool {
@@ -94,8 +110,8 @@ func (s *Guided) chooseSituation() (chosen *situation) {
 	total := 0
 	for _, x := range s.situations {
 		weight := 1 + 1<<16/x.visits
-		if strings.HasPrefix(x.Name, world.LogSituation) {
-			weight = 1 + weight/16 // there are many kinds, and most mean little
+		if strings.HasPrefix(x.Name, pairSituation) {
+			weight = 1 + weight/4 // there are many
 		}
 		total += weight
 		if s.rng.IntN(total) < weight {

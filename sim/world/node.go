@@ -348,9 +348,6 @@ func (p *process) execute(b *mailbox, e env.Effect) {
 		if w.logs != nil {
 			fmt.Fprintf(w.logs, "%v node %d: %s\n", w.now, p.node.index, e.Text)
 		}
-		if w.OnSituation != nil {
-			w.OnSituation(p.node, kindOfLine(e.Text))
-		}
 		if w.OnLog != nil {
 			w.OnLog(p.node, e.Text)
 		}

@@ -3,7 +3,6 @@ package world
 import (
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"odradek/node/env"
@@ -132,15 +131,4 @@ func (w *World) HasStaleController(version int64) bool {
 		return ok
 	}
 	return w.Exempts(exemption.DeposedNode, slices.ContainsFunc(w.nodes, isStale))
-}
-
-// LogSituation begins the names of situations that are log lines.
-const LogSituation = "logs "
-
-// kindOfLine returns the first words of a log line, without numbers and paths.
-func kindOfLine(text string) string {
-	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool {
-		return strings.ContainsAny(word, "0123456789/-_")
-	})
-	return LogSituation + strings.Join(words[:min(len(words), 5)], " ")
 }
