@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"os/signal"
 	"runtime"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 )
@@ -41,7 +39,6 @@ type options struct {
 	cpu            time.Duration
 	firstSeed      uint64
 	simulatorFlags string
-	runs           [][]string // flags of the runs that replace the seeds
 }
 
 func main() {
@@ -55,11 +52,6 @@ func main() {
 	flag.DurationVar(&o.cpu, "cpu", 2*time.Minute, "survey: CPU time of the seeds that each mutant gets")
 	flag.Uint64Var(&o.firstSeed, "from", 0, "survey: the first seed")
 	flag.StringVar(&o.simulatorFlags, "with", "", "survey: flags of odradek sim, such as '--tiered --groups'")
-	flag.Func("runs", "survey: a file from seeds -guided -report, with runs that replace the seeds", func(file string) error {
-		text, err := os.ReadFile(file)
-		lines := strings.ReplaceAll(strings.TrimSpace(string(text)), "\n", ",")
-		return errors.Join(err, json.Unmarshal([]byte("["+lines+"]"), &o.runs))
-	})
 	flag.Usage = func() {
 		fmt.Fprint(os.Stderr, usage)
 		flag.PrintDefaults()

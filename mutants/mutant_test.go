@@ -52,7 +52,7 @@ func TestEveryNamedTestExists(t *testing.T) {
 }
 
 func TestEveryNamedCampaignAndFlagExists(t *testing.T) {
-	known := []string{"--campaign", "--guided", "--journal", "--small"}
+	known := []string{"--campaign", "--journal", "--small"}
 	for _, w := range workload.Options() {
 		known = append(known, "--"+w.Name)
 	}

@@ -74,7 +74,8 @@ func (s *survey) build(ctx context.Context, all []*mutant, dir string) error {
 		if x.isOutside {
 			continue
 		}
-		if x.functions, err = files.add(m.patch, i); err != nil {
+		x.functions, err = files.add(m.patch, i)
+		if err != nil {
 			return fmt.Errorf("%s: %w", m.name, err)
 		}
 	}
@@ -86,7 +87,8 @@ func (s *survey) build(ctx context.Context, all []*mutant, dir string) error {
 		return p.build(ctx, c, own, dir)
 	}
 	fmt.Fprintln(s.out, "building the simulator with switches")
-	if s.binary, err = buildWith(program{dir: simulator.dir, isOptimized: true}, files); err != nil {
+	s.binary, err = buildWith(program{dir: simulator.dir, isOptimized: true}, files)
+	if err != nil {
 		return err
 	}
 	for _, x := range s.subjects {
@@ -94,7 +96,8 @@ func (s *survey) build(ctx context.Context, all []*mutant, dir string) error {
 			continue
 		}
 		fmt.Fprintf(s.out, "building the simulator with %s, which cannot have a switch\n", x.name)
-		if x.ownBinary, err = buildWith(simulator, x.patch); err != nil {
+		x.ownBinary, err = buildWith(simulator, x.patch)
+		if err != nil {
 			return err
 		}
 	}
@@ -198,9 +201,6 @@ func (s *survey) tryPool(ctx context.Context, seed uint64, clean seedReport, poo
 // runSeed runs a seed with some mutants.
 func (s *survey) runSeed(ctx context.Context, seed uint64, on []*subject) (r seedReport, err error) {
 	binary, args := s.binary, append(strings.Fields(s.simulatorFlags), "-report", "-seed", fmt.Sprint(seed))
-	if s.runs != nil {
-		args = append([]string{"-report"}, s.runs[seed%uint64(len(s.runs))]...)
-	}
 	for _, x := range on {
 		binary, args = cmp.Or(x.ownBinary, binary), append(args, "-on", strconv.Itoa(x.number))
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// surveyedModule has a simulator with the seeds 0 to 9, whose trace is the value of Double. A negative one is a failure.
+// surveyedModule has a simulator in which the trace of a seed is the value of Double. A negative one is a failure.
 var surveyedModule = map[string]string{
 	"go.mod":           "module odradek\n\ngo 1.26\n",
 	"outside/three.go": "package outside\n\nfunc Three() int {\n\treturn 3\n}\n",
@@ -106,7 +106,10 @@ func TestASurveyGivesTheCauseOfEachMiss(t *testing.T) {
 		{"rare", "node/node.go", "return 6", "return -6", "seed 3: negative"},
 		{"pooled", "node/node.go", "return n", "return n - n/9*10", "seed 9: negative"},
 		{"harmless", "node/node.go", "if n > 100 {", "if n > 101 {", "no effect: 10 seeds reach it"},
-		{"other", "node/node.go", "case n == 3:", "case n == 4:", "not noticed: it changes 1 of the 10 seeds that reach it"},
+		{
+			"other", "node/node.go", "case n == 3:", "case n == 4:",
+			"not noticed: it changes 1 of the 10 seeds that reach it",
+		},
 		{"constant", "node/node.go", "const factor = 2", "const factor = -2", "seed 1: negative"},
 	} {
 		header := "A bug.\n\nSource: none\nSimulator: default\n\n"

@@ -55,7 +55,6 @@ func (t *trials) try(ctx context.Context, m *mutant) (string, error) {
 // failedSeed is the output of the simulator. See failure in seeds/main.go.
 type failedSeed struct {
 	Seed, Finding string
-	ReplayFlags   []string
 }
 
 // simulate searches for a run that fails with the mutant and passes without it, and describes its failure.
@@ -72,12 +71,9 @@ func (t *trials) simulate(ctx context.Context, m *mutant) (string, error) {
 	if err := json.Unmarshal([]byte(output), &f); err != nil {
 		return "", fmt.Errorf("%w\n%s", err, output)
 	}
-	output, err = t.runClean(ctx, simulator, slices.Concat(m.simulatorFlags, f.ReplayFlags))
+	output, err = t.runClean(ctx, simulator, slices.Concat(m.simulatorFlags, []string{"-seed", f.Seed}))
 	if err != nil || len(output) > 0 {
 		return "", errors.Join(errors.New("the run also fails without the mutant"), err, errors.New(output))
-	}
-	if f.Seed == "" {
-		return "guided search: " + f.Finding, nil
 	}
 	if t.writeSeeds {
 		err = m.writeSeed(f.Seed)

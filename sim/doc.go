@@ -20,7 +20,7 @@
 //
 //	production  creates the machines of a real node
 //	invariant   checks the state of the nodes after every step
-//	search      guided search, and shrinking of failures
+//	search      shrinks a failure to the smallest run that shows it
 //	sweep       runs many seeds on all cores, and counts their results
 //	explore     `make explore`: sweeps of new seeds, and their record
 //	diagram     records a run for the report page

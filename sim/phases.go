@@ -89,19 +89,6 @@ func (r *run) annotate(kind checker.AnnotationKind, text string) {
 	r.clients.History().Annotate(int64(r.w.Now()), kind, text)
 }
 
-// reportSituations passes the situations that occur during the workload to report, which may be nil.
-func (r *run) reportSituations(report func(Sighting)) {
-	if report == nil {
-		return
-	}
-	r.w.OnSituation = func(n *world.Node, name string) {
-		start := r.clients.StartedAt()
-		if at := r.w.Now() - start; start > 0 && at < r.params.Workload.Length {
-			report(Sighting{Name: name, Node: n.Index(), At: at})
-		}
-	}
-}
-
 // defaultFetchWait is the default of replica.fetch.wait.max.ms.
 const defaultFetchWait = 500 * time.Millisecond
 

@@ -5,7 +5,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"odradek/checker"
 	"odradek/faults"
@@ -31,20 +30,8 @@ type RunOptions struct {
 	Params *campaign.Params
 	// NewInspector creates the Inspector of the run; nil: there is none.
 	NewInspector func(*world.World) world.Inspector
-	// OnSituation gets the situations during the workload, for a guided search. It may be nil.
-	OnSituation func(Sighting)
 	// LogTo gets the log lines of the nodes, TraceTo every event and effect. Both may be nil.
 	LogTo, TraceTo io.Writer
-}
-
-// ProbeSituation begins the names of situations that are probes of the node.
-const ProbeSituation = "probe "
-
-// Sighting says where and when a run was in a situation.
-type Sighting struct {
-	Name string
-	Node int           // index
-	At   time.Duration // since the start of the workload, as in a plan
 }
 
 // Run runs one seed: a workload with faults, then without, then a read of all records. It
@@ -57,12 +44,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	r.w, r.clients = w, driver.NewDriver(w, k.Workload, k.Conditions(), plan)
 	defer func() { r.clients.Close() }()
 	v := Verdict{Seed: seed, Params: k, Plan: plan, Probes: map[string]int{}}
-	probe.Observe(func(name string) {
-		v.Probes[name]++
-		if w.OnSituation != nil && w.Stepping != nil {
-			w.OnSituation(w.Stepping, ProbeSituation+name)
-		}
-	})
+	probe.Observe(func(name string) { v.Probes[name]++ })
 	defer probe.Observe(nil)
 	r.budget = campaign.NewLossBudget(w, k, r.clients)
 	w.OnFault = func(f faults.Fault) {
@@ -72,7 +54,6 @@ func Run(seed uint64, o RunOptions) Verdict {
 		}
 		r.annotate(annotationKindOf(f.Kind), f.String())
 	}
-	r.reportSituations(o.OnSituation)
 	stuck := r.play()
 
 	v.StorageLosses, v.OverBudget = r.budget.Result()

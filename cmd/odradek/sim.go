@@ -13,12 +13,11 @@ import (
 
 // simCmd runs seeds in the simulator. sim_flags.go says which flags go together.
 type simCmd struct {
-	Seed   *uint64       `group:"seeds" help:"Run only this seed, and describe the run." placeholder:"N"`
-	Seeds  string        `group:"seeds" help:"Run the seeds A to B-1. Default: 0..100." placeholder:"A..B"`
-	For    time.Duration `group:"seeds" help:"Stop after this time. Without --seeds, or with A..A, there is no last seed." placeholder:"TIME"`
-	Shard  string        `group:"seeds" help:"Divide the seeds into N parts, and run part I. The first part is 0." placeholder:"I/N"`
-	Jobs   uint64        `group:"seeds" help:"Run this many seeds in parallel. Default: one per core." placeholder:"N"`
-	Guided bool          `group:"seeds" help:"Repeat runs that reached a rare situation, with more faults at that moment."`
+	Seed  *uint64       `group:"seeds" help:"Run only this seed, and describe the run." placeholder:"N"`
+	Seeds string        `group:"seeds" help:"Run the seeds A to B-1. Default: 0..100." placeholder:"A..B"`
+	For   time.Duration `group:"seeds" help:"Stop after this time. Without --seeds, or with A..A, there is no last seed." placeholder:"TIME"`
+	Shard string        `group:"seeds" help:"Divide the seeds into N parts, and run part I. The first part is 0." placeholder:"I/N"`
+	Jobs  uint64        `group:"seeds" help:"Run this many seeds in parallel. Default: one per core." placeholder:"N"`
 
 	Campaign     string       `group:"run" help:"Draw clusters and faults for one of the campaigns above." placeholder:"NAME"`
 	Workloads    kong.Plugins `embed:""` // a flag for each of workload.Options

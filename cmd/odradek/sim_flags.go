@@ -66,14 +66,11 @@ func (c *simCmd) checkFlags(flags flagSet, s sweep.Spec) error {
 	notForSpeed := slices.DeleteFunc(slices.Clone(flags), flagSet{"speed", "profile"}.has)
 	for _, rule := range []flagRule{
 		{c.Speed != "", strings.Join(notForSpeed, " "), "has no effect with --speed, which has its own runs"},
-		{oneSeed, "seeds for shard jobs guided keep-going", "has no effect with --seed, which is a single run"},
+		{oneSeed, "seeds for shard jobs keep-going", "has no effect with --seed, which is a single run"},
 		{!oneSeed, "history inputs", "is about a single run: add --seed"},
 		{!c.Shrink, "shrink-runs", "has no effect without --shrink"},
 		{s.Params != nil, drawn, "has no effect with --params, which replaces all that is drawn but the faults"},
-		{c.Guided, "jobs", "has no effect with --guided, which uses one core"},
 		{c.Jobs > 1, "logs trace profile", "needs the runs in one process: remove --jobs"},
-		{!s.Campaign.AllowsMoreFaults(), "guided",
-			fmt.Sprintf("adds faults, which the campaign %v does not allow", s.Campaign)},
 		{s.Campaign.ExceedsGuarantees() && !oneSeed, "for keep-going shrink report junit json hashes coverage",
 			fmt.Sprintf("needs --seed: a sweep of %v only looks for a seed that loses records", s.Campaign)},
 	} {

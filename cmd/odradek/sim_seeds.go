@@ -39,7 +39,7 @@ func (c *simCmd) runSeeds(spec sweep.Spec) error {
 		context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
 	}
 	s := sweep.New(sweep.Options{
-		Spec: spec, Seeds: seeds, Jobs: c.parallelism(), For: c.For, Guided: c.Guided, KeepGoing: c.KeepGoing,
+		Spec: spec, Seeds: seeds, Jobs: c.parallelism(), For: c.For, KeepGoing: c.KeepGoing,
 	}, versionLine())
 	out := &sweepOutput{flags: c, sweep: s}
 	out.progress = newProgress("seeds", seeds.Count(), c.Seed == nil && !c.Logs && !c.Trace && !c.Hashes)

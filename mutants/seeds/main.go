@@ -9,21 +9,17 @@ import (
 	"slices"
 	"strconv"
 
-	"odradek/faults"
 	"odradek/mutants/switches"
 	"odradek/sim"
 	"odradek/sim/campaign"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
-	"odradek/sim/search"
 	"odradek/sim/workload"
 )
 
 // failure describes a run that has failed.
 type failure struct {
-	Seed        string // "" if the parameters and faults were not drawn from the seed
-	Finding     string
-	ReplayFlags []string // repeat only this run
+	Seed, Finding string
 }
 
 // options holds the flags.
@@ -31,7 +27,6 @@ type options struct {
 	run     sim.RunOptions
 	first   []uint64 // seeds that are run before the others
 	seeds   uint64
-	guided  bool
 	reports bool
 	rule    string // other failures are ignored; "": none is
 }
@@ -40,9 +35,7 @@ func main() {
 	debug.SetGCPercent(1000)
 	debug.SetMemoryLimit(512 << 20)
 	o := parseFlags()
-	if o.reports && o.guided {
-		o.listGuided()
-	} else if o.reports {
+	if o.reports {
 		for _, seed := range o.first {
 			printJSON(reportOf(sim.Run(seed, o.run)))
 		}
@@ -79,7 +72,6 @@ func parseFlags() *options {
 	})
 
 	const asSim = "as for odradek sim"
-	flag.BoolVar(&o.guided, "guided", false, asSim)
 	flag.BoolVar(&o.run.Forced.Small, "small", false, asSim)
 	flag.BoolVar(&o.run.Forced.Journal, "journal", false, asSim)
 	for _, w := range workload.Options() {
@@ -92,16 +84,6 @@ func parseFlags() *options {
 		o.run.Campaign, err = campaign.Parse(name)
 		return err
 	})
-	flag.Func("params", asSim, func(text string) error {
-		params, err := campaign.ParseParams(text)
-		o.run.Params = &params
-		return err
-	})
-	flag.Func("plan", asSim, func(text string) error {
-		plan, err := faults.Parse(text)
-		o.run.Plan = append(faults.Plan{}, plan...) // nil would be drawn
-		return err
-	})
 	flag.Parse()
 	o.run.NewInspector = invariant.ForCampaign(o.run.Campaign)
 	return o
@@ -109,17 +91,13 @@ func parseFlags() *options {
 
 // findFailure returns the first run that fails, or nil.
 func (o *options) findFailure() *failure {
-	if o.guided && o.seeds > 0 {
-		return o.searchGuided()
-	}
 	seeds := o.first
 	for seed := range o.seeds {
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {
 		if v := sim.Run(seed, o.run); o.isWanted(v) {
-			text := strconv.FormatUint(seed, 10)
-			return &failure{text, v.Finding(), []string{"-seed", text}}
+			return &failure{strconv.FormatUint(seed, 10), v.Finding()}
 		}
 	}
 	return nil
@@ -128,24 +106,4 @@ func (o *options) findFailure() *failure {
 // isWanted reports whether a run has failed in the way that is searched for.
 func (o *options) isWanted(v sim.Verdict) bool {
 	return v.Outcome != sim.Passed && (o.rule == "" || slices.Contains(v.FailureNames(), o.rule))
-}
-
-func (o *options) searchGuided() *failure {
-	guided := search.NewGuided(0, o.run)
-	for range o.seeds {
-		if v := guided.Run(); o.isWanted(v) {
-			flags := []string{"-seed", fmt.Sprint(v.Seed), "-params", v.Params.String(), "-plan", v.Plan.OneLine()}
-			return &failure{"", v.Finding(), flags}
-		}
-	}
-	return nil
-}
-
-// listGuided prints the flags that repeat each run of a guided search.
-func (o *options) listGuided() {
-	guided := search.NewGuided(0, o.run)
-	for range o.seeds {
-		v := guided.Run()
-		printJSON([]string{"-seed", fmt.Sprint(v.Seed), "-params", v.Params.String(), "-plan", v.Plan.OneLine()})
-	}
 }

@@ -1,5 +1,5 @@
 // Package switches turns mutants on in a program that contains many of them. The command mutants writes the code that
-// uses these variables into copies of the node's files: see mutants/switched.go. Such a program runs one seed at a time.
+// uses these variables into copies of the node's files: see mutants/switched.go.
 package switches
 
 // Limit is the largest number of mutants in one program.

@@ -20,7 +20,7 @@ func drawCampaignPlan(rng *rand.Rand, k Params) faults.Plan {
 	}
 	plan := faults.Draw(rng, clusterBudget(k))
 	if k.Losses.HealthyNode > 0 {
-		plan = slices.DeleteFunc(plan, func(f faults.Fault) bool { return Affects(f, k.Losses.HealthyNode-1) })
+		plan = slices.DeleteFunc(plan, func(f faults.Fault) bool { return affects(f, k.Losses.HealthyNode-1) })
 	}
 	switch {
 	case k.Campaign == DamageFiles:
@@ -52,9 +52,9 @@ func delayedMessagesPlan(rng *rand.Rand, k Params, f faults.Fault) faults.Plan {
 	return faults.Plan{late, again}
 }
 
-// Affects reports whether a fault concerns a node or may concern one of its connections. A
+// affects reports whether a fault concerns a node or may concern one of its connections. A
 // connection's number does not say to which node it belongs.
-func Affects(f faults.Fault, node int) bool {
+func affects(f faults.Fault, node int) bool {
 	switch {
 	case f.Kind == faults.Partition, f.Kind == faults.Reset:
 		return true

@@ -53,7 +53,7 @@ func newLine(now time.Time, commit string, r sweep.Results, flags []string) line
 	if r.Campaign != campaign.Default.String() && !slices.Contains(flags, "--campaign") {
 		l.flags = append([]string{"--campaign", r.Campaign}, flags...)
 	}
-	for _, run := range r.Runs { // a guided search repeats seeds
+	for _, run := range r.Runs {
 		l.seeds.End = max(l.seeds.End, run.Seed+1)
 		if run.Failure != nil {
 			l.alarms = append(l.alarms, fmt.Sprint(run.Seed))

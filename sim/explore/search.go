@@ -27,7 +27,7 @@ const timeForAllProbes = 2 * time.Hour
 
 // otherSweeps returns the flags of the sweeps besides that of default seeds.
 func otherSweeps() [][]string {
-	all := [][]string{{"--groups", "--journal"}, {"--campaign", "crashes", "--small", "--guided"}}
+	all := [][]string{{"--groups", "--journal"}, {"--campaign", "crashes", "--small"}}
 	for _, c := range campaign.All {
 		if c.Campaign != campaign.Default && !c.Campaign.ExceedsGuarantees() {
 			all = append(all, []string{"--campaign", c.Campaign.String()})

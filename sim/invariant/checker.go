@@ -209,7 +209,6 @@ type partitionState struct {
 	batches          map[int64]batch            // below highestWatermark, by base offset
 	readTo           map[segmentID]readPosition // up to where the batches of each segment were followed
 	comparedTo       map[segmentID]readPosition // up to where each segment was compared with other replicas
-	divergence       divergence
 	remote           remoteView
 	transactions     committedTransactions
 	original         *OriginalLog // nil: the topic is not compacted

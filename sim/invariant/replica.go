@@ -127,7 +127,6 @@ func (l *shardView) checkBuffer() {
 	old.synced, old.aborted = now.synced, now.aborted
 	l.err = l.checker.transactions.advance(&l.buffer)
 	if old != now && l.err == nil { // more than the log has changed
-		l.checker.reportSituation(l.node, *was, now)
 		l.err = l.checker.checkReplica(l.node, l.process, now)
 	}
 	if l.err == nil {

@@ -4,12 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"iter"
 	"os"
 	"time"
 
 	"odradek/sim"
-	"odradek/sim/search"
 )
 
 // Options say which seeds a sweep runs, and when it stops.
@@ -18,7 +16,6 @@ type Options struct {
 	Seeds     Range
 	Jobs      uint64        // seeds that run at the same time
 	For       time.Duration // no seed is awaited after this time; 0: no limit
-	Guided    bool          // the runs are those of search.Guided
 	KeepGoing bool          // a failure does not end the sweep
 }
 
@@ -48,17 +45,9 @@ func New(o Options, version string) *Sweep {
 // with it and with the spec that repeats it. A failed seed is no error; only observe returns errors.
 func (s *Sweep) Run(ctx context.Context, observe func(sim.Verdict, Spec) error) error {
 	o := s.options
-	runs := runInOrder(o.Spec, o.Seeds, o.Jobs)
-	if o.Guided {
-		runs = runGuided(o.Spec, o.Seeds)
-	}
-	for v := range runs {
-		spec := o.Spec
-		if o.Guided {
-			spec = spec.With(v.Verdict)
-		}
-		s.add(v, spec)
-		if err := observe(v.Verdict, spec); err != nil {
+	for v := range runInOrder(o.Spec, o.Seeds, o.Jobs) {
+		s.add(v, o.Spec)
+		if err := observe(v.Verdict, o.Spec); err != nil {
 			return err
 		}
 		hasFailed := s.Outcome != sim.Passed
@@ -101,16 +90,4 @@ func (s *Sweep) WriteJUnit(out io.Writer) error {
 		suite.Add(fmt.Sprintf("seed %d", run.Seed), run.CPUSeconds, run)
 	}
 	return suite.Write(out)
-}
-
-// runGuided yields the verdicts of a guided search that has as many runs as there are seeds. It uses one core.
-func runGuided(spec Spec, seeds Range) iter.Seq[timedVerdict] {
-	return func(yield func(timedVerdict) bool) {
-		guided := search.NewGuided(seeds.First, spec.Options())
-		for range seeds.Count() {
-			if !yield(timed(guided.Run)) {
-				return
-			}
-		}
-	}
 }

@@ -72,7 +72,6 @@ func (b *mailbox) deliver(ev env.Event) bool {
 	w := b.process.node.w
 	w.trace.record(w.now, b.process.node.index, b.index, ev)
 	w.steps++
-	w.Stepping = b.process.node
 	b.noteFailedSync(ev)
 	w.runMachine(func() { b.machine.Step(b.process.clockTime(), ev, b.out) })
 	if w.crash != nil {

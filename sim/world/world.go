@@ -41,10 +41,6 @@ type World struct {
 	OnRestore func(*meta.Image)
 	// OnRecovery gets the ends of the copies of the metadata log that a recovery has compared. It may be nil.
 	OnRecovery func(chosen quorum.Position, copies []quorum.Position)
-	// Stepping is the node of the present or last step.
-	Stepping *Node
-	// OnSituation gets the states of nodes that guide a search. It may be nil.
-	OnSituation func(n *Node, name string)
 
 	// IsDamaged reports whether files of a node were damaged and are not known to be repaired.
 	// nil means that this world damages no files.
