@@ -65,15 +65,29 @@ func (d *Driver) Continue(restored tiered.Restored, origin *Driver) {
 
 // DeleteOwnTopics deletes the restored topics that workloads create again. It is called without faults.
 func (d *Driver) DeleteOwnTopics() {
-	names := []string{workload.TxnTopic, workload.SecondTxnTopic, unclean.FaultsTopic}
-	req := &kmsg.DeleteTopicsRequest{Version: 5, TimeoutMillis: 1000, TopicNames: names}
 	d.env.Eventually(client.SetupTimeout, func() string {
 		for _, n := range d.env.Nodes {
-			if im := n.Image(); im == nil || slices.ContainsFunc(names, im.HasTopic) {
+			im := n.Image()
+			if im == nil {
+				return "after the restore, a node has no metadata"
+			}
+			if req := deletionOfOwnTopics(im); len(req.Topics) > 0 {
 				d.env.Admin.Call(n.Index(), req)
 				return "after the restore, topics cannot be deleted"
 			}
 		}
 		return ""
 	})
+}
+
+// deletionOfOwnTopics returns the request of DeleteOwnTopics. It has ids instead of names, because a request that has
+// timed out may take effect after the topics were created again.
+func deletionOfOwnTopics(im *meta.Image) *kmsg.DeleteTopicsRequest {
+	req := &kmsg.DeleteTopicsRequest{Version: 6, TimeoutMillis: 1000}
+	for _, name := range []string{workload.TxnTopic, workload.SecondTxnTopic, unclean.FaultsTopic} {
+		if t := im.Topic(name); t != nil {
+			req.Topics = append(req.Topics, kmsg.DeleteTopicsRequestTopic{TopicID: t.ID})
+		}
+	}
+	return req
 }
