@@ -24,13 +24,15 @@ type Writer struct {
 
 // NewWriter returns a writer that begins with the records of a log from an offset on. The log must have a Task.
 // version is that of an image in which the log is the current one.
+//
+// A missing or damaged page of a tiered log stays in the list, so that it can be put back. For a backup it is an error.
 func NewWriter(l *Log, version, start int64) (*Writer, error) {
 	w := &Writer{log: l, version: version, start: start}
 	w.root = slices.DeleteFunc(l.Roots(), func(o meta.RemoteObject) bool { return o.End <= start })
 	if len(w.root) == 0 || w.root[0].Level == 0 {
 		return w, nil // without a request, so that DeleteRecords gets rid of a damaged list
 	}
-	if err := w.expand(0); err != nil {
+	if err := w.expand(0); err != nil && (l.Kind == meta.Backup || !IsDamage(err)) {
 		return nil, err
 	}
 	return w, nil
@@ -146,9 +148,23 @@ func (w *Writer) newObject(base int64) meta.RemoteObject {
 	}
 }
 
+// findOldest removes the segments before the start, and returns the first other one. If its page is missing or
+// damaged, the result is RemoteLog.Oldest of the current version, which may end before the start.
+func (w *Writer) findOldest() (meta.RemoteObject, error) {
+	err := w.Trim(Retention{})
+	switch {
+	case len(w.root) == 0:
+		return meta.RemoteObject{}, err
+	case IsDamage(err) && w.root[0].Version < w.version: // otherwise this writer has uploaded the page
+		return w.log.Oldest, nil
+	}
+	return w.root[0], err
+}
+
 // Finish uploads the root, and returns the proposal for the controller.
 func (w *Writer) Finish(kind meta.RemoteKind) (next meta.RemoteLog, err error) {
-	if err := w.Trim(Retention{}); err != nil {
+	oldest, err := w.findOldest()
+	if err != nil {
 		return next, err
 	}
 	var tail meta.RemoteObject
@@ -158,7 +174,7 @@ func (w *Writer) Finish(kind meta.RemoteKind) (next meta.RemoteLog, err error) {
 	next = w.log.WithoutTail()
 	next.Kind, next.Start, next.List, next.Oldest = kind, w.start, meta.RemoteObject{}, meta.RemoteObject{}
 	if len(w.root) > 0 {
-		next.Start, next.Oldest = max(w.start, w.root[0].Base), w.root[0]
+		next.Start, next.Oldest = max(w.start, w.root[0].Base), oldest
 		next.List, err = w.putPage(w.root)
 	}
 	if tail.IsInPack() {
