@@ -236,6 +236,9 @@ func (d *DeletedDirs) renameIfRemoved(t *env.Task, startup *Startup, name string
 	if !isListed { // a log leaves the manifest before it is renamed
 		topic, err = recovery.ReadTopic(t, path.Join(dir.Path, name))
 	}
+	if topic.IsZero() && err == nil { // the power was cut before the new directory was synced
+		topic = d.journals.topicOf(dir.Path, name)
+	}
 	if _, current := partitionIn(d.node.Image, name); d.isReplica(current) {
 		return nil
 	}

@@ -52,6 +52,15 @@ func (j *OldJournals) in(dir string) *replayQueue {
 	return nil
 }
 
+// topicOf returns the topic id that the replay gives to a log without one. It is zero if no journal has the log.
+func (j *OldJournals) topicOf(dir, name string) env.UUID {
+	q := j.in(dir)
+	if q == nil || q.byName[name] == nil {
+		return env.UUID{}
+	}
+	return q.byName[name].parts[0].TopicID
+}
+
 // read reads the old journals of all directories, and then calls then.
 func (j *OldJournals) read(startup *Startup, then func()) {
 	remaining := 1

@@ -104,6 +104,30 @@ func TestAStartFinishesADeletionDespiteAFault(t *testing.T) {
 	}
 }
 
+// Seed 64200161: the power was cut before the new directory was synced, and before the manifest listed it.
+func TestAStartFinishesADeletionIfOnlyTheJournalHasTheTopicID(t *testing.T) {
+	c := newClusterWithRecord(t)
+	n, journals := c.w.Nodes()[2], map[string][]byte{}
+	for _, file := range n.Disk().Paths() {
+		if data, _ := n.Disk().Cached(file); strings.Contains(file, "odradek-journal") {
+			journals[file] = bytes.Clone(data)
+		}
+	}
+	c.failOnce(2, "rename:t")
+	c.deleteTopic()
+	c.runFor(900 * time.Millisecond)
+	n.PowerCut()
+	for file, data := range journals { // as if only the metadata log had got the deletion
+		n.Disk().Edit(file, func([]byte) []byte { return data })
+	}
+	for _, file := range []string{"/data/odradek-manifest", "/data/t-0/partition.metadata"} {
+		n.Disk().Do(&env.Disk{Kind: env.Remove, Path: file})
+	}
+	n.Start()
+	c.runFor(10 * time.Second)
+	c.checkKept(true, true, true)
+}
+
 // The journal has a record that does not fit into its segment any more.
 func TestAStartOnAFullDiskFinishesAMissedDeletion(t *testing.T) {
 	c := newClusterWithRecord(t)
