@@ -73,7 +73,7 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 		reg.StorageMark = old.StorageMark
 	}
 	if old != nil && reg.BrokerEpoch != old.Epoch {
-		reg.CordonedLogDirs = old.cordonedAmong(reg.LogDirs)
+		reg.CordonedLogDirs = old.CordonedAmong(reg.LogDirs)
 	}
 	reg.MissingDirs = c.image.missingDirs(reg, old)
 	d := c.draft()
@@ -90,9 +90,13 @@ func (c *Controller) register(reg *RegisterBrokerRecord, old *Broker, untrustedD
 	return d.records
 }
 
-// cordonedAmong returns which directories of the broker's next process are cordoned until its first heartbeat.
-func (b *Broker) cordonedAmong(dirs []env.UUID) (cordoned []env.UUID) {
+// CordonedAmong returns CordonedLogDirs for the broker with other log directories, until its next heartbeat. A broker
+// that is cordoned as a whole stays so, even without directories.
+func (b *Broker) CordonedAmong(dirs []env.UUID) (cordoned []env.UUID) {
 	isWhole := b.isCordoned()
+	if isWhole && len(dirs) == 0 {
+		return b.CordonedLogDirs
+	}
 	for _, dir := range dirs {
 		if isWhole || slices.Contains(b.CordonedLogDirs, dir) {
 			cordoned = append(cordoned, dir)

@@ -328,6 +328,7 @@ func (d *decision) fence(r *meta.RegisterBrokerRecord) {
 			r.LogDirs = append(r.LogDirs, dir.ID)
 		}
 	}
+	r.CordonedLogDirs = d.image.Broker(r.BrokerID).CordonedAmong(r.LogDirs)
 }
 
 // surveyOf returns the survey of a node, or nil.

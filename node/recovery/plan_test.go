@@ -137,6 +137,38 @@ func TestAReplacedDirectoryIsNoEmptyReplica(t *testing.T) {
 	}
 }
 
+// Seed 64201507. Until its first heartbeat the broker would get replicas.
+func TestABrokerWithReplacedDirectoriesKeepsItsCordon(t *testing.T) {
+	old, other, replaced := dirOf(2), dirOf(8), dirOf(9)
+	type ids = []env.UUID
+	for _, c := range []struct {
+		cordoned, surveyed ids
+		isRefused          bool
+	}{
+		{ids{old, other}, ids{replaced}, true},
+		{ids{old, other}, ids{old, replaced}, true},
+		{ids{old, other}, nil, true},
+		{ids{old}, ids{old, replaced}, false},
+		{ids{old}, nil, false},
+	} {
+		log := copyOf(1, 20, &meta.RegisterBrokerRecord{
+			BrokerID: 2, BrokerEpoch: 8, LogDirs: ids{old, other}, CordonedLogDirs: c.cordoned,
+		})
+		survey := surveyOf(2, log)
+		survey.LogDirs = nil
+		for _, id := range c.surveyed {
+			survey.LogDirs = append(survey.LogDirs, LogDir{ID: id})
+		}
+		_, image := decide(t, requestOf(surveyOf(1, log, ordersLog(5, 10)), survey))
+		b := image.Broker(2)
+		isOpen := func(dir env.UUID) bool { return !slices.Contains(b.CordonedLogDirs, dir) }
+		if isRefused := len(b.CordonedLogDirs) > 0 &&
+			!slices.ContainsFunc(b.LogDirs, isOpen); isRefused != c.isRefused {
+			t.Errorf("%v: of %v these are cordoned: %v", c, b.LogDirs, b.CordonedLogDirs)
+		}
+	}
+}
+
 func TestTheNewestCopyOfTheClusterIsUsed(t *testing.T) {
 	foreign := copyOf(9, 99)
 	foreign.History.Origin, foreign.Records = env.UUID{2: 2}, foreign.Records[:2]
