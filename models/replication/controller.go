@@ -85,8 +85,19 @@ func (p *Partition) Assume(d Decision) {
 		return
 	}
 	p.IsUnsafe = p.IsUnsafe || d.IsUnclean
-	p.current = &version{State: d.State, isEnough: d.isLarge(len(d.ISR)), leaderProcess: d.BrokerEpoch(d.Leader)}
+	p.current = newVersion(d)
 	p.versions[d.PartitionEpoch] = p.current
+}
+
+// AssumeSkipped adds the metadata of a partition epoch that Assume has skipped. A replica may still apply it.
+func (p *Partition) AssumeSkipped(d Decision) {
+	if p.versions[d.PartitionEpoch] == nil {
+		p.versions[d.PartitionEpoch] = newVersion(d)
+	}
+}
+
+func newVersion(d Decision) *version {
+	return &version{State: d.State, isEnough: d.isLarge(len(d.ISR)), leaderProcess: d.BrokerEpoch(d.Leader)}
 }
 
 // Decide is a step of the controller, which may leave the partition as it is.

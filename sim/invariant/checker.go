@@ -48,6 +48,7 @@ type Checker struct {
 	isFinalized bool        // a node has replayed meta.TestLevel
 
 	decidedEnd int64 // offset after the metadata that the models of replication have
+	skippedEnd int64 // these models may lack decisions before this offset, because a snapshot had them first
 	brokenRule error // the first violation in one of these models
 }
 

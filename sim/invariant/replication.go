@@ -43,14 +43,17 @@ func (x *Checker) newModel(p *partitionState) *replication.Partition {
 	})
 }
 
-// decided passes the metadata to the models if they are the newest. first is the offset of the batch that was replayed
+// decided passes the metadata to the models, unless they have them. first is the offset of the batch that was replayed
 // last, or -1 after a snapshot.
 func (x *Checker) decided(n *world.Node, first int64, im *meta.Image) {
-	if n.HasOtherLog || im.Version() < x.decidedEnd {
+	isOld, isNext := im.Version() < x.decidedEnd, first == x.decidedEnd
+	if n.HasOtherLog || (isOld && im.Version() >= x.skippedEnd) {
 		return
 	}
-	isNext := first == x.decidedEnd
-	x.decidedEnd = im.Version() + 1
+	if !isOld && !isNext {
+		x.skippedEnd = im.Version()
+	}
+	x.decidedEnd = max(x.decidedEnd, im.Version()+1)
 	d := replication.Decision{HasELR: im.FeatureLevel("eligible.leader.replicas.version") > 0}
 	d.BrokerEpoch = func(id int32) int64 {
 		if b := im.Broker(id); b != nil {
@@ -75,6 +78,10 @@ func (x *Checker) decided(n *world.Node, first int64, im *meta.Image) {
 			d.State = replication.State{
 				PartitionEpoch: s.PartitionEpoch, LeaderEpoch: s.LeaderEpoch, Leader: s.Leader,
 				Replicas: s.Replicas, ISR: s.ISR, ELR: s.ELR, MinISR: minISR,
+			}
+			if isOld {
+				p.model.AssumeSkipped(d)
+				continue
 			}
 			d.IsUnclean = s.UncleanEpoch > p.decided.UncleanEpoch
 			p.model.IsUnsafe = p.model.IsUnsafe || p.mayLoseCommitted
