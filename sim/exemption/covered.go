@@ -57,6 +57,10 @@ var (
 		"A partition may accept any sequence number of a producer that may have expired.",
 		"A producer that is new to a partition, or has expired, may begin with any sequence number, as in Kafka.")
 
+	ExpiredState = define("expired-state",
+		"A tenant need not reach a shared limit if its groups or transactional ids expire while it adds more.",
+		"Groups and transactional ids that have expired no longer count for the shared limits.")
+
 	OrderAfterExpiry = define("order-after-expiry",
 		"A producer that may have expired does not have batches in flight to two brokers.",
 		unprotectedOrder)

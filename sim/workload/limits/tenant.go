@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/node/wire"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -148,19 +149,33 @@ func (t *tenant) check() error {
 // fill adds items until one is refused. Each shard of a broker may take a whole part before it learns of the others.
 func (t *tenant) fill(x *state) {
 	const maxShards, slack = 4, 3
-	accepted, most := 0, slack*x.partItems()*x.brokers*maxShards
-	t.Eventually(timeout, func() string {
-		for ; accepted <= most; accepted++ {
-			switch code := t.add(x, (*client.Client).Call); code {
-			case 0:
-			case kerr.PolicyViolation.Code:
-				return ""
-			default:
-				return fmt.Sprintf("shared-limits: a request that adds to %v gets error %d", x.kind, code)
-			}
+	began, most := t.World.Now(), slack*x.partItems()*x.brokers*maxShards
+	for range most + 1 {
+		if !t.addUntilDecided(x) {
+			return
 		}
-		return fmt.Sprintf("shared-limits: %v has not refused %d more items of a tenant", x.kind, accepted)
-	})
+	}
+	mayHaveExpired := x.lifetime > 0 && t.World.Now()-began >= x.lifetime
+	if !t.Exempts(exemption.ExpiredState, mayHaveExpired) {
+		t.ReportError("shared-limits: %v has not refused %d more items of a tenant", x.kind, most+1)
+	}
+}
+
+// addUntilDecided adds an item, and reports whether it was accepted. After an error it soon tries again, so that few
+// items expire meanwhile.
+func (t *tenant) addUntilDecided(x *state) bool {
+	for deadline := t.World.Now() + timeout; ; {
+		code := t.add(x, (*client.Client).Call)
+		if code == 0 || code == kerr.PolicyViolation.Code {
+			return code == 0
+		}
+		before := t.World.Now()
+		t.World.RunFor(client.RetryAfter)
+		if before >= deadline || t.World.Now() == before {
+			t.ReportError("shared-limits: a request that adds to %v gets error %d", x.kind, code)
+			return false
+		}
+	}
 }
 
 // checkCharges waits until each broker charges the tenant for the items that it has.

@@ -2,6 +2,7 @@ package limits
 
 import (
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -19,6 +20,8 @@ type state struct {
 	leastBytes, mostBytes int // of an item, by docs/operate/quotas.md
 	otherBytes            int // that the tenant has beside the items, at most
 	brokers               int // among which the items are divided
+
+	lifetime time.Duration // after which an item expires; 0: not within a run
 
 	add    func(call caller, n int) kmsg.Response // sends the request for the item with a number; nil: no response
 	count  func(node int) (items int, isKnown bool)
@@ -39,10 +42,10 @@ func (t *tenant) newStates() []*state {
 	part, brokers := t.Params.Limits.Part*workload.PartBytes, len(t.Nodes)
 	return []*state{{
 		kind: limit.Groups, partBytes: part, leastBytes: groupBytes, mostBytes: groupBytes, brokers: brokers,
-		add: t.addGroup, count: t.countGroups, remove: t.deleteGroups,
+		add: t.addGroup, count: t.countGroups, remove: t.deleteGroups, lifetime: t.Params.Expiry.Offsets,
 	}, {
 		kind: limit.TransactionalIDs, partBytes: part, leastBytes: idBytes, mostBytes: idBytes, brokers: brokers,
-		add: t.addTransactionalID, count: t.countTransactionalIDs,
+		add: t.addTransactionalID, count: t.countTransactionalIDs, lifetime: t.Params.Transactions.IDExpiration,
 	}, {
 		kind: limit.Producers, partBytes: part / 2, leastBytes: producerBytes, mostBytes: producerBytes, brokers: 1,
 		add: t.addProducer, count: t.countProducers,
