@@ -52,6 +52,7 @@ func (l *Leader) updateFollowers(now env.Time) {
 		}
 		f := &progress{
 			id: id, durableEnd: -1, logStart: -1, brokerEpoch: -1, leaderEndAtFetch: -1, lastCaughtUp: neverCaughtUp,
+			repairOffset: -1,
 		}
 		if slices.Contains(l.local.state.ISR, id) {
 			f.lastCaughtUp = now.Mono
@@ -92,6 +93,36 @@ func (l *Leader) HasOnlyCopy(offset int64, since time.Duration) bool {
 	return l.local.leads() && !slices.ContainsFunc(l.followers, func(f *progress) bool {
 		return f.durableEnd < 0 || f.durableEnd > offset || f.lastFetch <= since
 	})
+}
+
+// NoteCommonDamage notes that the broker with an epoch needs an offset for a repair, and that it is damaged here, too.
+// Only a repeated request counts: the broker has then tried the other replicas.
+func (l *Leader) NoteCommonDamage(now env.Time, brokerEpoch, offset int64) {
+	for _, f := range l.followers {
+		switch epoch, _ := l.local.state.BrokerStatus(f.id); {
+		case epoch < 0 || epoch != brokerEpoch:
+		case offset == f.repairOffset:
+			f.lastRepair = now.Mono
+		default:
+			f.repairOffset, f.lastRepair = offset, 0
+		}
+	}
+}
+
+// HighestRequested returns the highest offset that a follower waits for: the end of its log, or the start of damage
+// that it has in common with this log. isKnown is false unless each has sent its request later than since.
+func (l *Leader) HighestRequested(since time.Duration) (offset int64, isKnown bool) {
+	for _, f := range l.followers {
+		switch {
+		case f.lastRepair > max(since, f.lastFetch):
+			offset = max(offset, f.repairOffset)
+		case f.lastFetch > since && f.durableEnd >= 0:
+			offset = max(offset, f.durableEnd)
+		default:
+			return 0, false
+		}
+	}
+	return offset, l.local.leads()
 }
 
 // startFollowerLag is called when records were written. Followers that had all records until now

@@ -16,6 +16,8 @@ type progress struct {
 	lastCaughtUp      time.Duration // when the follower last had all records
 	sentHighWatermark int64         // last high watermark sent to the follower
 	repeats           int           // fetches in a row of the same offset although there are records
+	repairOffset      int64         // requested for a repair, and damaged here, too; -1: none
+	lastRepair        time.Duration // when that request was last repeated; 0: never
 }
 
 // neverCaughtUp is the lastCaughtUp of a follower that was not caught up in this leader epoch.

@@ -224,7 +224,7 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 	res.HighWatermark = r.partition.HighWatermark()
 	res.LastStable = r.partition.LastStable()
 	res.LogStart = r.logStartFor(&j.request.Reader)
-	if j.request.Reader.ReplicaID == repairReplicaID && res.describeDamage(r, p.Offset) {
+	if j.request.Reader.ReplicaID == repairReplicaID && res.describeDamage(r, &j.request.Reader, p.Offset) {
 		finish()
 		return
 	}

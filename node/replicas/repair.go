@@ -22,7 +22,7 @@ import (
 )
 
 // repairReplicaID is the replica id in a Fetch request for a repair. Any replica serves it, like that
-// of a consumer, and also sends records that it does not know to be committed.
+// of a consumer, and also sends records that it does not know to be committed. The broker epoch identifies the sender.
 const repairReplicaID = -4
 
 const (
@@ -51,10 +51,11 @@ type repairer struct {
 
 // repairStatus is what the repairer knows about a replica since its last successful repair.
 type repairStatus struct {
-	failures   int
-	unfit      int                    // those of the failures for which the source had no records that fit
-	unfitSince time.Duration          // time of the first of those
-	sourceGaps map[int32]record.Range // what other replicas lack of the range under repair, by broker id
+	failures    int
+	unfit       int                    // those of the failures for which the source had no records that fit
+	unfitSince  time.Duration          // time of the first of those
+	isCompacted bool                   // a source has sent records that cannot be used, because they are compacted
+	sourceGaps  map[int32]record.Range // what other replicas lack of the range under repair, by broker id
 }
 
 // repair starts the repair of one range for each replica that has damaged ones. It is called
@@ -72,6 +73,7 @@ type rangeRepair struct {
 	repairer *repairer
 	replica  *Replica
 	damaged  record.Range
+	from     int64 // first offset of the range that is not deleted
 	source   int32
 	records  []byte
 	next     int64 // next offset to be fetched
@@ -81,8 +83,8 @@ type rangeRepair struct {
 
 // startRepair starts the repair of a range from the replica whose turn it is.
 func (x *repairer) startRepair(r *Replica, where record.Range) {
-	sources := x.sources(r.partition.State())
-	if r.isUploaded(where.From) {
+	sources, from := x.sources(r.partition.State()), max(where.From, r.log.Start())
+	if r.isUploaded(from) {
 		sources = append(sources, storeSource)
 	}
 	if len(sources) == 0 {
@@ -92,7 +94,8 @@ func (x *repairer) startRepair(r *Replica, where record.Range) {
 		repairer: x,
 		replica:  r,
 		damaged:  where,
-		next:     where.From,
+		from:     from,
+		next:     from,
 		lostFrom: -1,
 		source:   sources[r.repairing.failures%len(sources)],
 	}
@@ -137,7 +140,8 @@ func (x *repairer) link(node int32) *machine.Link {
 func (m *rangeRepair) fetch() {
 	req := kmsg.NewPtrFetchRequest()
 	req.Version, req.ReplicaID = 17, repairReplicaID
-	req.ReplicaState.ID, req.ReplicaState.Epoch = repairReplicaID, -1
+	req.ReplicaState.ID = repairReplicaID
+	req.ReplicaState.Epoch, _ = m.repairer.shard.brokerStatus(m.repairer.shard.nodeID())
 	knobs := &m.repairer.shard.Out.Knobs
 	req.MaxBytes, req.SessionEpoch = cmp.Or(knobs.RepairFetchBytes, repairFetchBytes), wire.FinalFetchEpoch
 	p := kmsg.NewFetchRequestTopicPartition()
@@ -212,6 +216,9 @@ func (m *rangeRepair) handle(resp *kmsg.FetchResponse) error {
 
 // write writes the records to the log, which verifies them.
 func (m *rangeRepair) write(t *env.Task) error {
+	if m.isPartlyLost() {
+		return m.replica.log.Repairer().SplitDamage(t, m.damaged, m.lostFrom)
+	}
 	if m.lostTo > 0 {
 		return m.replica.log.Repairer().ReplaceLost(t, m.damaged, m.lostTo)
 	}
@@ -252,7 +259,7 @@ func (m *rangeRepair) finish() {
 	} else {
 		m.repairer.repaired++
 		s.Out.Logf(env.Info, "%s: records %d to %d were repaired from %s (%d ranges found, %d repaired)",
-			r.Path(), m.damaged.From, m.next-1, m.sourceName(), m.repairer.found, m.repairer.repaired)
+			r.Path(), m.from, m.next-1, m.sourceName(), m.repairer.found, m.repairer.repaired)
 	}
 	r.partition.LogRepaired(s.Now)
 	r.notifyOwner()
@@ -279,6 +286,7 @@ func (m *rangeRepair) fail(err error) {
 	}
 	if errors.Is(err, storage.ErrRepairMismatch) {
 		status.unfit++
+		status.isCompacted = status.isCompacted || errors.Is(err, storage.ErrCompacted)
 		if status.unfit == 1 {
 			status.unfitSince = m.repairer.shard.Now.Mono
 		}
@@ -296,11 +304,11 @@ func (m *rangeRepair) escalate(err error) {
 	noSourceFits := status.unfit >= attempts
 	isNewGap := m.noteGap(err)
 	commonEnd, isDamagedEverywhere := m.commonGap()
-	hasOnlyCopy := noSourceFits && p.Leader().HasOnlyCopy(m.damaged.From, status.unfitSince)
-	isLost := ((leads && isDamagedEverywhere) || hasOnlyCopy) && !r.isUploaded(m.damaged.From)
+	lostFrom, blocksFollowers := m.firstLost()
+	isLost := ((leads && isDamagedEverywhere) || (noSourceFits && blocksFollowers)) && !r.isUploaded(m.from)
 	// What a member of the ELR lacks was never committed. The records after it must not be committed either,
 	// and a producer's retry must not be taken for a duplicate.
-	isUncommitted := isLost && len(state.ELR) > 0 && m.damaged.From >= p.HighWatermark()
+	isUncommitted := isLost && len(state.ELR) > 0 && lostFrom >= p.HighWatermark()
 	cannotLead := r.log.StateIncomplete() && status.failures >= attempts && state.NumElectable() > 1
 	switch {
 	case p.Loss().IsPending():
@@ -316,7 +324,7 @@ func (m *rangeRepair) escalate(err error) {
 		r.notifyOwner()
 		r.reportLoss()
 	case isLost:
-		m.lostFrom = m.damaged.From
+		m.lostFrom = lostFrom
 		m.replaceLastLost()
 	case leads && isNewGap:
 		m.repairer.startRepair(r, m.damaged) // from the next source, without waiting for the next period

@@ -23,6 +23,7 @@ type Repairer struct {
 
 // Repair replaces a damaged range by records from another replica. They must be whole batches that
 // fill the range, or its beginning if the other replica has no more. Then the rest remains damaged.
+// Records before the log start may be left out; empty batches take their place.
 // Checksums, offsets and leader epochs are verified. The segment gets a new file (segment.List.Repair).
 //
 // After a crash either the old or the new file is found. Fetch responses that are being sent still
@@ -34,11 +35,38 @@ func (r *Repairer) Repair(t *env.Task, damaged record.Range, records []byte) err
 	if s == nil {
 		return nil
 	}
+	records, err := r.coverDeleted(d, records)
+	if err != nil {
+		return err
+	}
 	end, err := r.verifyRepair(s, d, records)
 	if err != nil {
 		return err
 	}
 	return r.runRepair(t, s, func(t *env.Task) error { return r.replaceSegment(t, s, d, records, end) })
+}
+
+// coverDeleted returns the records for a damaged range, after empty batches for the deleted ones that they lack.
+func (r *Repairer) coverDeleted(d segment.Damage, records []byte) ([]byte, error) {
+	if len(records) < record.HeaderSize {
+		return records, nil
+	}
+	deleted := record.Range{From: d.From, To: record.Batch(records).BaseOffset()}
+	if deleted.To <= deleted.From || deleted.To > r.segments.Start {
+		return records, nil
+	}
+	empty, err := r.emptyBatches(deleted)
+	return append(empty, records...), err
+}
+
+// SplitDamage makes two damaged ranges of one, of which the second begins at an offset. Then ReplaceLost can replace
+// only that one. Errors are those of Repair.
+func (r *Repairer) SplitDamage(t *env.Task, damaged record.Range, at int64) error {
+	s, d := r.segments.FindDamage(damaged)
+	if s == nil {
+		return nil
+	}
+	return r.runRepair(t, s, func(t *env.Task) error { return r.segments.SplitDamage(t, s, d, at) })
 }
 
 // ReplaceLost replaces a damaged range, whose records no replica has any more, by empty batches, so

@@ -12,15 +12,15 @@ import (
 // has lost.
 var ErrRepairMismatch = errors.New("records from the other replica do not fit the damaged range")
 
-// errCompacted is the reason why ranges of compacted logs are not mixed: one replica may have a record
+// ErrCompacted is the reason why ranges of compacted logs are not mixed: one replica may have a record
 // whose tombstone or marker the other one has removed.
-var errCompacted = errors.New("compacted records can only be copied with the whole log")
+var ErrCompacted = errors.New("compacted records can only be copied with the whole log")
 
 // verifyRepair checks that records from another replica fit a damaged range, and returns the offset
 // after them.
 func (r *Repairer) verifyRepair(s *segment.Segment, d segment.Damage, records []byte) (end int64, err error) {
 	if d.From < r.state.cleaner.Compacted {
-		return 0, fmt.Errorf("%w: %w", ErrRepairMismatch, errCompacted)
+		return 0, fmt.Errorf("%w: %w", ErrRepairMismatch, ErrCompacted)
 	}
 	next, last, hasEmpty := d.From, r.state.epochs.EpochAt(d.From-1), false
 	for b, err := range record.Batches(records) {
@@ -58,7 +58,7 @@ func (r *Repairer) verifyRepair(s *segment.Segment, d segment.Damage, records []
 // and has a possible leader epoch; last is the epoch before it.
 func (r *Repairer) verifyRepairBatch(d segment.Damage, b record.Batch, next int64, last int32) error {
 	if r.state.cleaner.HasRewritten(b) {
-		return errCompacted
+		return ErrCompacted
 	}
 	epoch := b.PartitionLeaderEpoch()
 	epochKnown := d.MissingFromState || next < r.segments.Start || epoch == r.state.epochs.EpochAt(next)

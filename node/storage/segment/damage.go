@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"odradek/node/env"
 	"odradek/node/record"
 )
 
@@ -146,6 +147,20 @@ func (l *List) AddDamage(s *Segment, d Damage) {
 	})
 	s.Damaged = append(s.Damaged, d)
 	slices.SortFunc(s.Damaged, func(a, b Damage) int { return int(a.From - b.From) })
+}
+
+// SplitDamage divides a damaged range at an offset within it, and saves the result. The first part keeps all bytes.
+func (l *List) SplitDamage(t *env.Task, s *Segment, d Damage, at int64) error {
+	first, second := d, d
+	first.To, second.From, second.Position = at, at, d.EndPosition
+	s.removeDamage(d.Range, 0)
+	l.AddDamage(s, first)
+	l.AddDamage(s, second)
+	err := l.SaveDamage(t)
+	if err != nil { // after a repair of one part, the file would have wrong positions
+		l.AddDamage(s, d)
+	}
+	return err
 }
 
 // DamageBetween returns a DamagedError if a damaged range overlaps [from, to), or nil.
