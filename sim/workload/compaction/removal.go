@@ -29,7 +29,8 @@ func (c *keyReader) compareWithWritten(b record.Batch, records []record.Record) 
 	}
 	if b.IsControl() && len(records) == 1 && c.table.written[b.BaseOffset()] == nil {
 		marker := record.Record{Timestamp: b.MaxTimestamp()}
-		c.table.written[b.BaseOffset()] = &keyRecord{Record: marker, sentAt: marker.Timestamp, isMarker: true}
+		sentAt := marker.Timestamp - c.ClockLead().Milliseconds() // its time is that of a node
+		c.table.written[b.BaseOffset()] = &keyRecord{Record: marker, sentAt: sentAt, isMarker: true}
 	}
 	for offset := c.offset; offset < b.NextOffset(); offset++ {
 		for len(records) > 0 && records[0].Offset < offset {
@@ -53,7 +54,7 @@ func (c *keyReader) checkRemoved(offset int64, r *keyRecord) {
 	isLastTombstone := r.Value == nil && r.isCommitted && c.table.latest[string(r.Key)] == r
 	switch {
 	case !c.OutvotesWrongClocks():
-	case now-r.Timestamp < k.MinLag.Milliseconds():
+	case k.MinLag > 0 && now-r.Timestamp < k.MinLag.Milliseconds():
 		c.ReportError("offset %d of the compacted topic is removed at the age of %d ms; min.compaction.lag.ms is %d",
 			offset, now-r.Timestamp, k.MinLag.Milliseconds())
 	case (r.isMarker || isLastTombstone) && now-r.sentAt < k.DeleteRetention.Milliseconds():
