@@ -75,7 +75,8 @@ func Run(seed uint64, o RunOptions) Verdict {
 	case w.Violation() != nil:
 		v.Outcome, v.FoundInside = Violation, true
 		v.Reason = fmt.Sprintf("at %v, invariant violated: %v", w.Now(), w.Violation())
-	case !v.Result.Valid() && !w.Exempts(exemption.CorruptRead, k.Allows(v.Result, plan)):
+	case !v.Result.Valid() && !w.Exempts(exemption.CorruptRead, k.Allows(v.Result, plan)) &&
+		!w.Exempts(exemption.FlippedHeader, w.HasFlippedOffset && k.AllowsMovedRecords(v.Result)):
 		v.Outcome, v.Reason = Violation, v.Result.String()
 	case len(r.clients.Errors()) > 0:
 		v.Outcome, v.Reason = Violation, strings.Join(r.clients.Errors(), "\n")

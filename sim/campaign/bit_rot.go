@@ -85,3 +85,14 @@ func onlyBitRotReads(r *checker.Result) bool {
 	}
 	return rot
 }
+
+// AllowsMovedRecords reports whether a flipped base offset explains all anomalies. Without scrubs the final read may be
+// the first one of that batch. Its records then appear at the offsets of others, and are missing at their own.
+func (k Params) AllowsMovedRecords(r *checker.Result) bool {
+	explained := []string{
+		"inconsistent-offsets", "lost-write", "unseen", "porcupine-illegal", "past-high-watermark", "corrupt-read",
+		"poll-skip", "int-poll-skip", "nonmonotonic-poll", "int-nonmonotonic-poll", "duplicate",
+	}
+	isOther := func(n checker.AnomalyCount) bool { return !slices.Contains(explained, n.Name) }
+	return k.Campaign == BitRot && k.Cluster.ScrubInterval == 0 && !slices.ContainsFunc(r.Counts, isOther)
+}

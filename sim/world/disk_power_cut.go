@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"odradek/node/env"
+	"odradek/node/record"
 )
 
 // Crash ends the process that uses the disk. The page cache survives; lazy writes survive in
@@ -69,6 +70,23 @@ func (d *Disk) Flip(bit uint64, of func(path string) bool) string {
 		n.flip(at)
 	}
 	return where
+}
+
+// isInBaseOffset reports whether Flip would change the base offset of a batch. of must select only segments.
+func (d *Disk) isInBaseOffset(bit uint64, of func(path string) bool) bool {
+	const offsetBytes = 8
+	_, n, at := d.locate(bit, of)
+	if n == nil {
+		return false
+	}
+	position := int(at / 8)
+	for b, err := range record.Batches(n.durable) {
+		if err != nil || position < len(b) {
+			break
+		}
+		position -= len(b)
+	}
+	return position < offsetBytes
 }
 
 // Garble inverts a bit of a text wherever the segments in a directory have it, and syncs them.

@@ -10,6 +10,7 @@ import (
 
 	"odradek/faults"
 	"odradek/node/env"
+	"odradek/node/record"
 )
 
 // testDisk is a disk with one open file, /d/f.
@@ -298,6 +299,21 @@ func TestListIsSortedAndHasSizes(t *testing.T) {
 	want := []env.Entry{{Name: "e", Dir: true}, {Name: "f", Size: 5}}
 	if !slices.Equal(got, want) {
 		t.Fatalf("%v", got)
+	}
+}
+
+func TestAFlipInTheBaseOffsetOfABatchIsKnown(t *testing.T) {
+	batch, err := record.EmptyBatch(0, 0, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, size := newTestDisk(t, 1), len(batch)
+	b.write(0, string(batch)+string(batch))
+	b.sync()
+	for position, want := range map[int]bool{0: true, 7: true, 8: false, size - 1: false, size: true, size + 8: false} {
+		if b.isInBaseOffset(uint64(8*position+1), func(string) bool { return true }) != want {
+			t.Errorf("byte %d is in a base offset: want %v", position, want)
+		}
 	}
 }
 

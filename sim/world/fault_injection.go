@@ -129,6 +129,7 @@ func (n *Node) injectFault(f faults.Fault) {
 	case faults.FlipIndex:
 		n.disk.Flip(f.Bit, func(path string) bool { return strings.HasSuffix(path, ".index") })
 	case faults.FlipRecord:
+		w.HasFlippedOffset = w.HasFlippedOffset || n.disk.isInBaseOffset(f.Bit, isPartitionLog)
 		n.disk.Flip(f.Bit, isPartitionLog)
 		n.wasDamaged, w.HasFlippedRecords = true, true
 	case faults.Clock:

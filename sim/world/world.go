@@ -54,6 +54,8 @@ type World struct {
 	LosesMetadata bool
 	// HasFlippedRecords means that a fault has flipped a bit in a segment.
 	HasFlippedRecords bool
+	// HasFlippedOffset means that such a bit was in the base offset of a batch, which no checksum covers.
+	HasFlippedOffset bool
 	// Exemptions are those that have applied so far.
 	Exemptions exemption.Set
 	// ForbidsStops makes it a violation if a process ends with an error although its disk works. So does IsDamaged.
