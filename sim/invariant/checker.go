@@ -27,6 +27,7 @@ type Checker struct {
 	journals map[nodeDir][]journalFile // on disk
 
 	coverage map[string]int // number of occurrences
+	overlaps *overlaps
 
 	hadWrongMajority bool   // of the clocks
 	wrongClocks      uint64 // has a bit for each node whose clock was ever wrong
@@ -97,6 +98,7 @@ func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
 func New(lossy bool) func(*world.World) world.Inspector {
 	return func(w *world.World) world.Inspector {
 		x := newChecker(w, lossy)
+		x.overlaps = &overlaps{coverage: x.coverage}
 		x.quorum, x.transactions = newQuorumSteps(w), newTransactionSteps(x)
 		w.Store.OnChange, w.OnRestore = x.storeChanged, x.restored
 		return x
@@ -216,6 +218,8 @@ type partitionState struct {
 	wasCleaned       bool         // a replica has a batch that compaction has changed
 	mayLoseCommitted bool         // the guarantees do not cover the partition, see notePremises
 	followsUnclean   bool         // it is checked between its unclean elections, see unclean.go
+
+	isAloneAfterUnclean bool // see overlaps.go
 
 	model   *replication.Partition
 	decided meta.Partition // the last metadata that the model has got

@@ -15,6 +15,9 @@ const checksumInterval = 4
 
 // checkImage checks a metadata image that a node has just replayed.
 func (x *Checker) checkImage(n *world.Node, im *meta.Image) error {
+	if im.Version() > x.version {
+		x.noteOverlaps(im)
+	}
 	x.isFinalized = x.isFinalized || im.Finalized(meta.TestLevel)
 	if im.Version() > x.version {
 		if err := cmp.Or(x.ids.check(im), checkLeadersAreUnfenced(im), x.snapshots.check(im)); err != nil {

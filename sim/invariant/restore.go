@@ -12,6 +12,8 @@ func (x *Checker) restored(im *meta.Image) {
 	x.quorum = old.quorum // to it, the new cluster is a recovered log
 	x.wrongClocks, x.store = old.wrongClocks, old.store
 	x.count(Restores, true)
+	x.overlaps = old.overlaps
+	x.overlaps.interrupt(restore)
 	for t := range im.Topics() {
 		for i := range t.Partitions {
 			p := x.partition(partitionKey{t.ID, t.Partitions[i].Index}, t.Name)

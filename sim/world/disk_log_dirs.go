@@ -2,6 +2,7 @@ package world
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 
 	"odradek/faults"
@@ -20,6 +21,15 @@ type dirFaults struct {
 
 // LogDirs returns the log directories with which the disk was created.
 func (d *Disk) LogDirs() []string { return d.logDirs }
+
+// AnyLogDirHas reports whether a disk with several log directories has a file or directory in one of them whose name
+// matches.
+func (d *Disk) AnyLogDirHas(matches func(name string) bool) bool {
+	return len(d.logDirs) > 1 && slices.ContainsFunc(d.logDirs, func(dir string) bool {
+		at := d.tree.find(dir, false)
+		return at != nil && slices.ContainsFunc(slices.Sorted(maps.Keys(at.entries)), matches)
+	})
+}
 
 // LogDirOf returns the first log directory that has the directory of a partition; DataDir if none has.
 func (d *Disk) LogDirOf(partition string) string {
