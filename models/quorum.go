@@ -60,6 +60,7 @@ type Quorum struct {
 	named      map[QuorumVoter]bool // by any entry
 	campaigns  map[quorumCandidacy]*quorumCampaign
 	lastActive []int64 // by node: when it last was the active controller
+	awaitsRoot bool    // the first checkpoint will have the metadata of Kafka
 }
 
 // NewQuorum returns the model of a cluster that has not started yet.
@@ -69,6 +70,14 @@ func NewQuorum() *Quorum {
 		voters: map[QuorumVoter]*quorumPromises{}, named: map[QuorumVoter]bool{},
 		campaigns: map[quorumCandidacy]*quorumCampaign{}, losses: map[int32]int{},
 	}
+}
+
+// NewAdoptedQuorum returns the model of a cluster that is about to continue the metadata of Kafka. Only one checkpoint
+// may begin its log.
+func NewAdoptedQuorum() *Quorum {
+	q := NewQuorum()
+	q.awaitsRoot = true
+	return q
 }
 
 // QuorumVoter identifies a voter. One that has lost its directory is another voter.

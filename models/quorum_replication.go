@@ -73,6 +73,8 @@ func (q *Quorum) entryOf(s *QuorumSnapshot) *quorumEntry {
 		voters := fmt.Sprint(s.Voters)
 		q.foundings[voters] = cmp.Or(q.foundings[voters], newRoot())
 		return q.foundings[voters]
+	case q.awaitsRoot:
+		q.awaitsRoot, q.entries[s.QuorumPosition] = false, newRoot()
 	case s.Recovery != 0 && !slices.Contains(q.recoveries, s.Recovery):
 		q.recoveries, q.entries[s.QuorumPosition] = append(q.recoveries, s.Recovery), newRoot()
 	}

@@ -5,8 +5,8 @@
 //
 // Run plays one seed and returns a Verdict (phases.go):
 //
-//	draw parameters and faults -> create topics -> workload with faults -> heal -> all replicas in sync
-//	  -> restart all nodes -> read everything -> check the history of all clients
+//	draw parameters and faults -> create topics -> at times an adoption -> workload with faults -> heal
+//	  -> all replicas in sync -> restart all nodes -> read everything -> check the history of all clients
 //
 // Run is built from these packages. Each imports only those above it:
 //

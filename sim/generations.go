@@ -34,6 +34,24 @@ func (r *run) startGeneration() error {
 	return nil
 }
 
+// playAdoption lets the clients work until the cluster is stopped, and adopts it. They go on meanwhile. The processes
+// that start then have the parameters k.
+func (r *run) playAdoption(k campaign.Params) error {
+	if err := r.clients.Setup(); err != nil {
+		return err
+	}
+	r.clients.Start()
+	r.w.RunFor(k.Workload.Adoption.After)
+	r.annotate(checker.Fault, "all nodes are stopped and adopted")
+	if err := campaign.Adopt(r.w, k); err != nil {
+		return err
+	}
+	r.params, r.w.Knobs = k, k.Knobs
+	r.clients.NoteAdoption()
+	campaign.StartAdopted(r.w)
+	return nil
+}
+
 // playRestores destroys and restores the cluster during the workload, as often as the parameters say. The faults go on
 // until the restored cluster has been read. Then the workload and the plan begin again.
 func (r *run) playRestores(lengths []time.Duration) error {

@@ -34,8 +34,13 @@ type run struct {
 	disaster *campaign.Disaster // nil: the workload has not started
 }
 
-// play runs all phases. The error says what did not finish.
-func (r *run) play() error {
+// play runs all phases. k are the parameters after an adoption. The error says what did not finish.
+func (r *run) play(k campaign.Params) error {
+	if k.Workload.HasAdoption() {
+		if err := r.playAdoption(k); err != nil {
+			return err
+		}
+	}
 	if err := r.startGeneration(); err != nil {
 		return err
 	}

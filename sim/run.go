@@ -38,7 +38,7 @@ type RunOptions struct {
 // returns what the checkers found in the history of the clients.
 func Run(seed uint64, o RunOptions) Verdict {
 	k, plan := o.inputOf(seed)
-	r := &run{params: k, plan: plan}
+	r := &run{params: k.BeforeAdoption(), plan: plan}
 	w := o.newWorld(seed, &r.params)
 	defer w.Close()
 	r.w, r.clients = w, driver.NewDriver(w, k.Workload, k.Conditions(), plan)
@@ -54,7 +54,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 		}
 		r.annotate(annotationKindOf(f.Kind), f.String())
 	}
-	stuck := r.play()
+	stuck := r.play(k)
 
 	v.StorageLosses, v.OverBudget = r.budget.Result()
 	if r.disaster != nil {

@@ -4,6 +4,7 @@
 //	seed --Campaign.Draw--> Params --DrawPlan--> faults.Plan
 //	                           |
 //	during the run:            |--> LossBudget  delays a loss of storage until the guarantee covers it
+//	                           |--> Adopt       stops the nodes, and adopts them as if they were Kafka's
 //	                           '--> Operator    does what the nodes advise in their logs
 //
 // All lists the campaigns. The order of the draws from a random stream decides what a seed means: draw anything

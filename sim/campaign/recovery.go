@@ -54,7 +54,7 @@ func (r *Recovery) Start() {
 	}
 	r.chosen = world.OneOf(w.Rand, controllers...)
 	others := slices.DeleteFunc(present, func(n *world.Node) bool { return n == r.chosen })
-	r.when(func() bool { return !slices.ContainsFunc(w.Nodes(), isRunning) }, func() {
+	when(w, func() bool { return !slices.ContainsFunc(w.Nodes(), isRunning) }, func() {
 		r.runOnEach(others, r.save, func() { r.rebuild(others) })
 	})
 }
@@ -62,12 +62,12 @@ func (r *Recovery) Start() {
 func isRunning(n *world.Node) bool { return !n.Down() }
 
 // when calls then as soon as a condition holds.
-func (r *Recovery) when(condition func() bool, then func()) {
+func when(w *world.World, condition func() bool, then func()) {
 	if condition() {
 		then()
 		return
 	}
-	r.Operator.w.After(time.Millisecond, func() { r.when(condition, then) })
+	w.After(time.Millisecond, func() { when(w, condition, then) })
 }
 
 // step is a command on a node.
@@ -95,7 +95,7 @@ func (r *Recovery) runOnEach(nodes []*world.Node, run step, then func()) {
 			}
 		})
 	}
-	r.when(n.Down, func() {
+	when(w, n.Down, func() {
 		if errors.Is(r.err, errAccepted) {
 			r.isDone = true
 			return

@@ -48,6 +48,8 @@ type Checker struct {
 	version     int64       // of NewestImage when it was checked
 	isFinalized bool        // a node has replayed meta.TestLevel
 
+	awaitsAdoptedImage bool // no node has replayed metadata since the adoption
+
 	decidedEnd int64 // offset after the metadata that the models of replication have
 	skippedEnd int64 // these models may lack decisions before this offset, because a snapshot had them first
 	brokenRule error // the first violation in one of these models
@@ -100,7 +102,7 @@ func New(lossy bool) func(*world.World) world.Inspector {
 		x := newChecker(w, lossy)
 		x.overlaps = &overlaps{coverage: x.coverage}
 		x.quorum, x.transactions = newQuorumSteps(w), newTransactionSteps(x)
-		w.Store.OnChange, w.OnRestore = x.storeChanged, x.restored
+		w.Store.OnChange, w.OnRestore, w.OnAdoption = x.storeChanged, x.restored, x.adopted
 		return x
 	}
 }

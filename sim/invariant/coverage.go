@@ -23,6 +23,10 @@ const (
 	UncleanElections = "leader elected uncleanly"
 	UncleanLosses    = "committed records lost by an unclean election"
 
+	AdoptedUncommitted = "replica adopted with an uncommitted end"
+	AdoptedDiverging   = "partition adopted with diverging replicas"
+	AdoptedOpen        = "partition adopted with an open transaction"
+
 	Uploads         = "records uploaded"
 	LocalDeletions  = "uploaded records deleted locally"
 	RemoteDeletions = "object deleted"

@@ -35,7 +35,7 @@
 // node has replayed.
 //
 // After a restore from the object store the checks begin again, with the new cluster (restore.go). So do those
-// of a partition after an unclean election (unclean.go).
+// of a partition after an unclean election (unclean.go). They go on across an adoption (adoption.go).
 //
 // The text of a violation begins with its name, for example "two-leaders: t-0: ...". Tests and the
 // minimizer compare these names.

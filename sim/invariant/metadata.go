@@ -15,6 +15,9 @@ const checksumInterval = 4
 
 // checkImage checks a metadata image that a node has just replayed.
 func (x *Checker) checkImage(n *world.Node, im *meta.Image) error {
+	if err := x.checkAdoptedImage(im); err != nil {
+		return err
+	}
 	if im.Version() > x.version {
 		x.noteOverlaps(im)
 	}

@@ -8,7 +8,7 @@ import "odradek/node/meta"
 func (x *Checker) restored(im *meta.Image) {
 	old := *x
 	*x = *newChecker(x.w, x.storageMayBeLost)
-	x.coverage, x.hadWrongMajority, x.isFinalized = old.coverage, old.hadWrongMajority, old.isFinalized
+	x.coverage, x.hadWrongMajority, x.isFinalized = old.coverage, old.hadWrongMajority, im.Finalized(meta.TestLevel)
 	x.quorum = old.quorum // to it, the new cluster is a recovered log
 	x.wrongClocks, x.store = old.wrongClocks, old.store
 	x.count(Restores, true)

@@ -29,8 +29,8 @@
 //	management  an administrator whose changes are compared with a model
 //	unclean     an unclean election
 //
-// Two workloads have no clients: formats varies the records of the others, and long lets the others run for days of
-// virtual time. These packages serve all workloads:
+// Some workloads have no clients: formats varies the records of the others, long lets the others run for days of
+// virtual time, and package sim plays restores and adoption. These packages serve all workloads:
 //
 //	driver      takes the workloads through the phases of a run
 //	client      the state that all clients share, connections, and scripts

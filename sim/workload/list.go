@@ -39,6 +39,7 @@ type List struct {
 	Management   ManagementParams `json:",omitzero"`
 	Unclean      UncleanParams    `json:",omitzero"`
 	Restores     RestoreParams    `json:",omitzero"`
+	Adoption     AdoptionParams   `json:",omitzero"`
 }
 
 // definer is implemented by the fields of List.

@@ -57,6 +57,7 @@ func (k Params) HasRestores() bool { return len(k.Restores.After) > 0 && k.IsTie
 // earlier writes to their topics. These topics are still restored and read.
 func (k Params) AfterRestore() Params {
 	k.Compaction, k.ShareGroups, k.Admin.ChangeTopicsEvery = CompactionParams{}, ShareParams{}, 0
+	k.Adoption = AdoptionParams{}
 	k.Groups.Groups = append([]GroupParams(nil), k.Groups.Groups...)
 	for i := range k.Groups.Groups {
 		k.Groups.Groups[i].Transactions = nil

@@ -39,6 +39,8 @@ type World struct {
 	OnAdvice func(*Node, env.Advice)
 	// OnRestore gets the metadata with which a new cluster begins after all nodes were destroyed. It may be nil.
 	OnRestore func(*meta.Image)
+	// OnAdoption checks the files of the nodes after an adoption, see Adopted. It may be nil.
+	OnAdoption func() error
 	// OnRecovery gets the ends of the copies of the metadata log that a recovery has compared. It may be nil.
 	OnRecovery func(chosen quorum.Position, copies []quorum.Position)
 
@@ -196,6 +198,13 @@ func (w *World) CheckHealed(timeout time.Duration) {
 	}
 	if w.violation == nil {
 		w.violation = err
+	}
+}
+
+// Adopted reports that all nodes are adopted, and about to start. An error of OnAdoption becomes the Violation.
+func (w *World) Adopted() {
+	if w.OnAdoption != nil && w.violation == nil {
+		w.violation = w.OnAdoption()
 	}
 }
 

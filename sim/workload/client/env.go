@@ -34,6 +34,9 @@ type Env struct {
 	Generation int       // how often the cluster was restored before its clients started
 	scripts    []*Script // that may be waiting
 
+	// NeedsAllNodes means that an adoption or a restore is not complete, and so no node may be removed.
+	NeedsAllNodes bool
+
 	History   *checker.History
 	processes int32    // of the history
 	Errors    []string // wrong responses that the history does not show
@@ -123,7 +126,7 @@ func (e *Env) MayHaveReloaded(was, is world.Tenure) bool {
 func (e *Env) HasStableLeaders() bool {
 	hasMoves := e.Params.Admin.ReassignEvery > 0 || e.Params.Scaling.Broker > 0
 	hasMoves = hasMoves || (e.Params.Moves.Pause > 0 && e.Conditions.Cluster.LogDirs > 1)
-	hasFaults := len(e.Plan) > 0 || e.Conditions.LosesQuorum || e.Params.HasRestores()
+	hasFaults := len(e.Plan) > 0 || e.Conditions.LosesQuorum || e.Params.HasRestores() || e.Params.HasAdoption()
 	return !hasFaults && !hasMoves && !e.Params.IsLong()
 }
 

@@ -74,7 +74,7 @@ func (e *Env) CreateTopicWith(s *Script, name string, partitions int32, configs 
 func (e *Env) flushConfigs() []string {
 	n := e.Params.Formats.FlushMessages
 	mayCrash := len(e.Plan) > 0 || e.Conditions.EndsUncleanly || e.Conditions.LosesQuorum || e.Params.IsLong() ||
-		e.Params.HasRestores()
+		e.Params.HasRestores() || e.Params.HasAdoption()
 	if n == 0 || e.Exempts(exemption.UnsyncedRecords, mayCrash) {
 		return nil
 	}

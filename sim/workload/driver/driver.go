@@ -23,17 +23,24 @@ import (
 type Driver struct {
 	env       *client.Env
 	workloads *workloads
-	phases    []client.Phases // of the workloads that the run has
-	startedAt time.Duration   // when the clients started; 0: they have not
-	allowed   []string        // anomalies that a command has announced
+	added     []string         // the workloads that have their phases
+	phases    []client.Phases  // of these
+	started   int              // so many of the phases have started their clients
+	adopted   *workload.Params // after the adoption; nil: none is to come
+	startedAt time.Duration    // when the clients started; 0: they have not
+	allowed   []string         // anomalies that a command has announced
 }
 
 // NewDriver returns a Driver for a world that has its nodes. plan has the faults of the run; the caller
 // schedules them.
 func NewDriver(w *world.World, k workload.Params, c workload.Conditions, plan faults.Plan) *Driver {
 	later, _ := k.RoundFaults() // the round with the error reports it
-	e := client.NewEnv(w, k, c, slices.Concat(plan, later))
-	return &Driver{env: e, workloads: newWorkloads(e)}
+	e := client.NewEnv(w, k.BeforeAdoption(), c, slices.Concat(plan, later))
+	d := &Driver{env: e, workloads: newWorkloads(e)}
+	if k.HasAdoption() {
+		d.adopted, e.NeedsAllNodes = &k, true
+	}
+	return d
 }
 
 // History returns the operations of all clients so far.

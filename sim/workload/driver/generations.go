@@ -33,9 +33,9 @@ func (d *Driver) AwaitBackup(after time.Duration) bool {
 	return false
 }
 
-// CanContinueWith reports whether a checkpoint has the shared topics.
+// CanContinueWith reports whether a checkpoint has the shared topics, and they are tiered there.
 func (d *Driver) CanContinueWith(image *meta.Image) bool {
-	isMissing := func(name string) bool { return image == nil || !image.HasTopic(name) }
+	isMissing := func(name string) bool { return image == nil || !tiered.IsEnabled(image, name) }
 	return !slices.ContainsFunc(d.env.TopicNames, isMissing)
 }
 

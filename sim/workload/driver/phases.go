@@ -22,25 +22,55 @@ func (d *Driver) eachPhase(phase func(client.Phases) func() error) error {
 	return nil
 }
 
-// Setup waits for the nodes and creates the topics.
+// Setup waits for the nodes and creates the topics. After an adoption it is called again, for further workloads.
 func (d *Driver) Setup() error {
-	if !d.env.World.RunUntil(client.SetupTimeout, d.env.World.AllUp) || (d.env.Generation == 0 && !d.createTopics()) {
+	if !d.env.World.RunUntil(client.SetupTimeout, d.env.World.AllUp) {
+		return errors.New("not all nodes started")
+	}
+	if d.env.Partitions == nil && !d.createTopics() {
 		return errors.New("the topics could not be created")
 	}
-	for _, name := range d.env.Params.Names() {
-		d.phases = append(d.phases, d.phasesOf(name)...)
+	d.add(d.env.Params.Names()...)
+	for _, p := range d.phases[d.started:] {
+		if p.Setup != nil {
+			if err := p.Setup(); err != nil {
+				return err
+			}
+		}
 	}
-	return d.eachPhase(func(p client.Phases) func() error { return p.Setup })
+	return nil
 }
 
-// Start starts the clients.
+// add adds the phases of those workloads that the run has, unless it has done so before.
+func (d *Driver) add(names ...string) {
+	for _, name := range d.env.Params.Names() {
+		if slices.Contains(names, name) && !slices.Contains(d.added, name) {
+			d.added, d.phases = append(d.added, name), append(d.phases, d.phasesOf(name)...)
+		}
+	}
+}
+
+// Start starts the clients that do not run yet. The Length of the workload counts from here.
 func (d *Driver) Start() {
-	for _, p := range d.phases {
+	d.env.NeedsAllNodes = d.adopted != nil
+	d.startAdded()
+	d.startedAt = d.env.World.Now()
+}
+
+func (d *Driver) startAdded() {
+	for _, p := range d.phases[d.started:] {
 		if p.Start != nil {
 			p.Start()
 		}
 	}
-	d.startedAt = d.env.World.Now()
+	d.started = len(d.phases)
+}
+
+// NoteAdoption is called when the nodes are adopted. It starts moves and the upgrade, which then meet the first start.
+func (d *Driver) NoteAdoption() {
+	d.env.Params, d.adopted = *d.adopted, nil
+	d.add("moves", "upgrade")
+	d.startAdded()
 }
 
 // Work lets the clients work until Params.Length after their start. Then they send no new requests.

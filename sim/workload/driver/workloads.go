@@ -53,7 +53,7 @@ func (d *Driver) phasesOf(name string) []client.Phases {
 		return []client.Phases{w.tiers.Phases()}
 	case "long":
 		return []client.Phases{{Finish: d.playRounds}}
-	case "restores":
+	case "restores", "adoption":
 		return nil // package sim plays them
 	case "formats":
 		return nil // it changes the records of the other workloads

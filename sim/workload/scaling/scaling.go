@@ -21,6 +21,7 @@ func Phases(e *client.Env) client.Phases {
 		return client.Phases{} // shrinking has removed brokers
 	}
 	x := &scaling{Env: e, id: id, node: e.Nodes[id-1], client: e.NewClient("scaling")}
+	x.isAddedNew = e.Params.Scaling.IsAddedNew && !e.NeedsAllNodes
 	x.client.SetTimeout(time.Second)
 	isIdle := func() bool { return x.script.IsDone }
 	return client.Phases{Setup: x.setup, Start: x.start, IsIdle: isIdle, Pending: x.pending}
@@ -35,6 +36,8 @@ type scaling struct {
 	script *client.Script
 	goal   string // of the current step
 
+	isAddedNew bool // see workload.ScalingParams
+
 	// allowed has the partitions that the broker had when its cordon was last checked; nil: it is not cordoned.
 	allowed         map[meta.PartitionKey]bool
 	hasLateRequests bool // a change of the cordon or the membership had an unknown outcome
@@ -45,7 +48,7 @@ func (x *scaling) pending() string {
 }
 
 func (x *scaling) setup() error {
-	if !x.Params.Scaling.IsAddedNew {
+	if !x.isAddedNew {
 		return nil
 	}
 	x.StartScript(func(s *client.Script) {
@@ -61,7 +64,7 @@ func (x *scaling) start() {
 	x.StartScript(func(s *client.Script) {
 		x.script = s
 		s.Sleep(x.Params.Length / 8)
-		if x.Params.Scaling.IsAddedNew {
+		if x.isAddedNew {
 			x.add()
 		}
 		for !x.Stopped && !x.hasLateRequests {
@@ -109,8 +112,19 @@ func (x *scaling) change(node int, req kmsg.Request) bool {
 
 // takeOut drains the broker, and removes it if the run allows that.
 func (x *scaling) takeOut() {
+	if x.NeedsAllNodes {
+		x.drain()
+		x.await("the end of the adoption or the restore", func(*meta.Image) bool { return !x.NeedsAllNodes })
+	}
+	isDrained := x.drain()
+	if isDrained && x.mayRemove() {
+		x.remove()
+	}
+}
+
+// drain cordons the broker, and reports whether it has moved all replicas away.
+func (x *scaling) drain() (isDrained bool) {
 	x.setCordon(true)
-	isDrained := false
 	x.await("the moves", func(im *meta.Image) bool {
 		isDrained = len(x.partitionsOn(im)) == 0
 		if isDrained || (x.Stopped && x.hasOnlyLostPartitions(im)) {
@@ -119,9 +133,7 @@ func (x *scaling) takeOut() {
 		x.move(im, x.targetWithout)
 		return false
 	})
-	if isDrained && x.mayRemove() {
-		x.remove()
-	}
+	return isDrained
 }
 
 // add puts the broker into service, and gives it replicas.
@@ -156,7 +168,8 @@ func (x *scaling) setCordon(isOn bool) {
 		}
 		b := im.Broker(x.id)
 		hasEffect := b != nil && (len(b.CordonedLogDirs) > 0) == isOn
-		if hasEffect && isOn && !x.LosesMetadata() {
+		mayBeDropped := x.NeedsAllNodes && x.Params.HasAdoption() // by the way back, which makes the files of Kafka
+		if hasEffect && isOn && !mayBeDropped && !x.LosesMetadata() {
 			x.allowed = x.partitionsOn(im)
 		}
 		return hasEffect

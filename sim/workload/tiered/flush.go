@@ -47,6 +47,9 @@ func (x *Workload) checkSaved(status *wire.BackupStatus) {
 		if topic == nil || !slices.ContainsFunc(x.Partitions, isIt) {
 			continue
 		}
+		if x.Params.HasAdoption() && !topic.RemoteLog(p.Index).HasRecords() {
+			continue // only its first upload shows which records were deleted before the topic was tiered
+		}
 		end := topic.RemoteLog(p.Index).Start // the records before it are deleted
 		if saved := image.TopicByID(p.TopicID); saved != nil {
 			end = max(end, saved.RemoteLog(p.Index).End())

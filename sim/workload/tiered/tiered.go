@@ -49,6 +49,9 @@ func (x *Workload) start() {
 		x.scheduleDamage()
 	}
 	x.StartScript(x.probeBackup)
+	if x.Params.HasAdoption() {
+		x.StartScript(x.enableForAdopted)
+	}
 	if k.Ages.IsUsed {
 		x.StartScript(x.writeAged)
 	}
