@@ -52,8 +52,8 @@ func (r *run) playAdoption(k campaign.Params) error {
 	return nil
 }
 
-// playRestores destroys and restores the cluster during the workload, as often as the parameters say. The faults go on
-// until the restored cluster has been read. Then the workload and the plan begin again.
+// playRestores destroys and restores the cluster during the workload, as often as the parameters say. Faults and
+// other rare operations go on until the restored cluster has been read. Then the workload and the plan begin again.
 func (r *run) playRestores(lengths []time.Duration) error {
 	all := []generation{{clients: r.clients}}
 	for _, length := range lengths {
@@ -76,6 +76,8 @@ func (r *run) playRestores(lengths []time.Duration) error {
 			origin = later - 1
 		}
 		all = append(all, generation{r.clients, restored.Image.Version()})
+		r.w.Changer = campaign.NewChanger(r.w, r.params, r.clients)
+		r.clients.StartOperations()
 		r.clients.Continue(restored, all[origin].clients)
 		r.w.Heal()
 		r.clients.DeleteOwnTopics()

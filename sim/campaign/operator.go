@@ -36,7 +36,7 @@ func StartOperator(w *world.World, plan faults.Plan, clients *driver.Driver) *Op
 	o := &Operator{
 		w: w, plan: plan, clients: clients, sendToAny: clients.NewSender("operator"), inProgress: map[int]bool{},
 	}
-	w.OnAdvice = o.follow
+	w.OnAdvice, w.AddsVoters = o.follow, func() bool { return len(o.inProgress) > 0 }
 	return o
 }
 

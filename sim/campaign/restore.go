@@ -69,6 +69,9 @@ func RestoreAndContinue(o *Operator, k Params) (tiered.Restored, error) {
 		return r.result, err
 	}
 	r.addVoters()
+	if w := o.w; k.Workload.Unclean.IsUsed && len(o.plan) > 0 {
+		w.ScheduleFaults(w.FromNow(drawUncleanElectionsFrom(w.Rand, w.RandomDuration(0, time.Second))))
+	}
 	return r.result, nil
 }
 

@@ -13,9 +13,14 @@ import (
 //
 //	one      lags, is fenced .............. is elected, commits other records
 //	other    commits alone ......  is fenced, or fails ..................  truncates
-func drawUncleanElections(rng *rand.Rand, k Params) (plan faults.Plan) {
+func drawUncleanElections(rng *rand.Rand, k Params) faults.Plan {
+	return drawUncleanElectionsFrom(rng, k.Workload.Length/8+world.RandomBelow(rng, k.Workload.Length/4))
+}
+
+// drawUncleanElectionsFrom is drawUncleanElections with the time of the first fault.
+func drawUncleanElectionsFrom(rng *rand.Rand, at time.Duration) (plan faults.Plan) {
 	const ms = time.Millisecond
-	at, one := k.Workload.Length/8+world.RandomBelow(rng, k.Workload.Length/4), rng.IntN(2)
+	one := rng.IntN(2)
 	for range 1 + rng.IntN(4) {
 		alone, down := 50*ms+world.RandomBelow(rng, 400*ms), 100*ms+world.RandomBelow(rng, 400*ms)
 		plan = append(plan,

@@ -23,11 +23,8 @@ func (RestoreParams) define() definition {
 			return ""
 		},
 		// Their models do not know which of their changes the checkpoint has.
-		excludes: []string{
-			"long", "lookups", "fencing", "expiry", "acls", "quotas", "limits", "hostile", "upgrade", "scaling",
-			"management",
-		},
-		draw: drawRestores,
+		excludes: []string{"long", "lookups", "fencing", "expiry", "acls", "quotas", "limits", "hostile", "management"},
+		draw:     drawRestores,
 		reductions: []Reduction{func(k *Params, i int) bool {
 			if i > 0 || len(k.Restores.After) < 2 {
 				return false

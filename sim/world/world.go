@@ -47,6 +47,8 @@ type World struct {
 	// IsDamaged reports whether files of a node were damaged and are not known to be repaired.
 	// nil means that this world damages no files.
 	IsDamaged func(*Node) bool
+	// AddsVoters reports whether an operator is giving nodes their votes back. It is nil without an operator.
+	AddsVoters func() bool
 	// NothingDeleted means that no client has deleted records so far: every log starts at
 	// offset 0.
 	NothingDeleted bool

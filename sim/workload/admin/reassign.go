@@ -3,6 +3,7 @@ package admin
 import (
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -45,6 +46,21 @@ func (a *Workload) reassign(s *client.Script) {
 	if rng.IntN(4) > 0 {
 		_, _ = s.Call(a.Client, a.RandomNode(), a.electionRequest(t))
 	}
+}
+
+// ReassignDuringRestore reassigns the shared partitions and those of coordinators until the restore is complete.
+func (a *Workload) ReassignDuringRestore() {
+	if a.params.Interval == 0 || a.params.ReassignEvery == 0 {
+		return
+	}
+	second := New(a.NewAdmin())
+	second.partitions = a.Env.Partitions
+	a.StartScript(func(s *client.Script) {
+		for a.NeedsAllNodes {
+			second.reassign(s)
+			s.Sleep(a.params.Interval * time.Duration(a.params.ReassignEvery))
+		}
+	})
 }
 
 // requestInTransition returns a request for a partition whose state is short-lived, or nil. It cancels a reassignment

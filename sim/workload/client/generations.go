@@ -14,7 +14,7 @@ func (e *Env) Successor() *Env {
 	next := NewEnv(e.World, e.Params.AfterRestore(), e.Conditions, e.Plan)
 	next.Generation, next.Values = e.Generation+1, e.Values
 	next.TopicNames, next.Partitions = e.TopicNames, e.Partitions
-	next.processes = e.processes
+	next.processes, next.NeedsAllNodes = e.processes, true
 	next.Admin = next.NewAdmin()
 	return next
 }

@@ -17,7 +17,8 @@ import (
 
 // A Driver has the clients of one generation (see workload.RestoreParams):
 //
-//	Setup -> Start -> AwaitBackup -> End -> ... restore ... -> Successor: Continue -> DeleteOwnTopics -> Setup -> ...
+//	Setup -> Start -> AwaitBackup -> End -> ... restore ...
+//	  -> Successor: StartOperations -> Continue -> DeleteOwnTopics -> Setup -> ...
 
 // AwaitBackup lets the clients work for at least a time, and until the newest checkpoint can be restored. It returns
 // false if the workload has ended before that.
@@ -51,16 +52,34 @@ func (d *Driver) Successor() *Driver {
 	return &Driver{env: e, workloads: newWorkloads(e)}
 }
 
+// StartOperations starts the clients that need no history, while the restored nodes start and download their logs.
+func (d *Driver) StartOperations() {
+	d.add("moves", "upgrade", "scaling")
+	if d.env.Params.Tiered.Damages == 0 { // otherwise its topic may have lost its first records
+		d.add("unclean")
+	}
+	d.startAdded()
+	d.workloads.admin.ReassignDuringRestore()
+}
+
 // Continue reads the restored cluster. origin is the generation that has written the checkpoint. The records must fit
 // its history, except that those return which it has deleted after the checkpoint.
 func (d *Driver) Continue(restored tiered.Restored, origin *Driver) {
 	d.env.InheritProducerIDs(origin.env)
-	d.workloads.tiers.Continue(restored, origin.env.History, groups.Names(d.env.Params.Groups))
+	d.workloads.tiers.Continue(restored, origin.env.History, groups.Names(d.env.Params.Groups), d.continuedTopic())
 	o := origin.checkerOptions()
 	o.Allow = append(o.Allow, "read-below-log-start")
 	if result := checker.Check(origin.env.History, o); !result.Valid() {
 		d.env.ReportError("the restored records do not fit the history of the old cluster: %v", result)
 	}
+}
+
+// continuedTopic returns the restored topic to which StartOperations has let clients write, or "".
+func (d *Driver) continuedTopic() string {
+	if slices.Contains(d.added, "unclean") {
+		return unclean.FaultsTopic
+	}
+	return ""
 }
 
 // DeleteOwnTopics deletes the restored topics that workloads create again. It is called without faults.
@@ -71,7 +90,7 @@ func (d *Driver) DeleteOwnTopics() {
 			if im == nil {
 				return "after the restore, a node has no metadata"
 			}
-			if req := deletionOfOwnTopics(im); len(req.Topics) > 0 {
+			if req := deletionOfOwnTopics(im, d.continuedTopic()); len(req.Topics) > 0 {
 				d.env.Admin.Call(n.Index(), req)
 				return "after the restore, topics cannot be deleted"
 			}
@@ -82,10 +101,10 @@ func (d *Driver) DeleteOwnTopics() {
 
 // deletionOfOwnTopics returns the request of DeleteOwnTopics. It has ids instead of names, because a request that has
 // timed out may take effect after the topics were created again.
-func deletionOfOwnTopics(im *meta.Image) *kmsg.DeleteTopicsRequest {
+func deletionOfOwnTopics(im *meta.Image, inUse string) *kmsg.DeleteTopicsRequest {
 	req := &kmsg.DeleteTopicsRequest{Version: 6, TimeoutMillis: 1000}
 	for _, name := range []string{workload.TxnTopic, workload.SecondTxnTopic, unclean.FaultsTopic} {
-		if t := im.Topic(name); t != nil {
+		if t := im.Topic(name); t != nil && name != inUse {
 			req.Topics = append(req.Topics, kmsg.DeleteTopicsRequestTopic{TopicID: t.ID})
 		}
 	}

@@ -67,7 +67,8 @@ func (x *scaling) start() {
 		if x.isAddedNew {
 			x.add()
 		}
-		for !x.Stopped && !x.hasLateRequests {
+		mayBeCordoned := x.Generation > 0 // by the restored metadata
+		for ; mayBeCordoned || (!x.Stopped && !x.hasLateRequests); mayBeCordoned = false {
 			x.takeOut()
 			s.Sleep(x.Params.Length / 8)
 			x.add()
@@ -112,9 +113,10 @@ func (x *scaling) change(node int, req kmsg.Request) bool {
 
 // takeOut drains the broker, and removes it if the run allows that.
 func (x *scaling) takeOut() {
-	if x.NeedsAllNodes {
+	if x.NeedsAllNodes || x.Generation > 0 {
 		x.drain()
-		x.await("the end of the adoption or the restore", func(*meta.Image) bool { return !x.NeedsAllNodes })
+		isComplete := func(*meta.Image) bool { return !x.NeedsAllNodes && !x.World.AddsVoters() }
+		x.await("the end of the adoption or the restore", isComplete)
 	}
 	isDrained := x.drain()
 	if isDrained && x.mayRemove() {

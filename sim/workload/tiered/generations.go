@@ -42,14 +42,14 @@ type restoredRead struct {
 }
 
 // Continue reads a restored cluster, and adds what it has to the origin and to the new history. It reports an error
-// unless the logs end and the groups continue where the restore has announced it.
-func (x *Workload) Continue(restored Restored, origin *checker.History, groups []string) {
+// unless the logs end and the groups continue where the restore has announced it. It skips a topic that is in use.
+func (x *Workload) Continue(restored Restored, origin *checker.History, groups []string, inUse string) {
 	r := restoredRead{x, restored, origin}
 	for t := range r.Image.Topics() {
 		for _, p := range t.Partitions {
 			at := kafka.Partition{Topic: t.Name, TopicID: t.ID, Index: p.Index}
 			isShared := slices.Contains(x.Partitions, at)
-			if len(x.Errors) > 0 || (!isShared && !t.RemoteLog(p.Index).HasRecords()) {
+			if len(x.Errors) > 0 || t.Name == inUse || (!isShared && !t.RemoteLog(p.Index).HasRecords()) {
 				continue
 			}
 			l := x.readCommitted(at, true)

@@ -88,8 +88,20 @@ func (x *follower) run(s *client.Script) {
 				x.write(s, &state)
 			}
 		}
+		if x.Params.Admin.ReassignEvery > 0 && x.OneIn(40) {
+			x.reassign(s)
+		}
 		s.Sleep(20 * time.Millisecond)
 	}
+}
+
+// reassign changes the order of the first two brokers among the replicas, and at times adds a third one.
+func (x *follower) reassign(s *client.Script) {
+	replicas := kafka.RandomNodeIDs(x.World.Rand, 2, 2)
+	if len(x.Nodes) > 2 && x.OneIn(2) {
+		replicas = slices.Insert(replicas, x.World.Rand.IntN(3), 3)
+	}
+	_, _ = s.Call(x.client, x.RandomNode(), kafka.ReassignmentOf(x.Partition, replicas)) // any outcome is allowed
 }
 
 // call returns the response of the leader, or nil after any error.
@@ -134,7 +146,7 @@ func (x *follower) poll(s *client.Script, p *meta.Partition) int64 {
 	return resp.Topics[0].Partitions[0].HighWatermark
 }
 
-// noteReplicas notices a replica that a drain has added. It can be elected before it has copied any record.
+// noteReplicas notices a replica that a reassignment has added. It can be elected before it has copied any record.
 func (x *follower) noteReplicas(p *meta.Partition) {
 	if slices.ContainsFunc(p.Replicas, func(id int32) bool { return !slices.Contains(x.replicas, id) }) {
 		for i := range x.acked {

@@ -59,7 +59,7 @@ func (u *upgrade) request() *kmsg.UpdateFeaturesRequest {
 // finalize repeats the request until it succeeds.
 func (u *upgrade) finalize(s *client.Script) {
 	im := u.World.NewestImage()
-	if im != nil && im.Finalized(meta.TestLevel) {
+	if im != nil && im.Finalized(meta.TestLevel) && u.Generation == 0 { // a checkpoint may have the level
 		u.ReportError("admin-change: level %d is finalized after a request that only validates", im.Level())
 	}
 	for {
