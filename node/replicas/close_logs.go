@@ -63,6 +63,9 @@ func (c *logCloser) closeNext() {
 	for c.active < cmp.Or(c.shard.Out.Knobs.ParallelCloses, maxParallelCloses) && len(c.left) > 0 {
 		r := c.left[0]
 		c.left = c.left[1:]
+		if r.state.isRemoved() { // its deletion closes the log
+			continue
+		}
 		c.active++
 		close := r.log.Close
 		if r.log.BytesToRecover() > 0 && c.shard.Now.Mono > c.deadline {
@@ -70,12 +73,9 @@ func (c *logCloser) closeNext() {
 			close = r.log.CloseWithoutSaving
 		}
 		c.shard.Start(close, func(err error) {
-			c.errs = append(c.errs, err)
-			entry := r.files.updateManifestEntry(r.partition, r.log)
-			if idle, ok := r.idleLog(); err == nil && ok && !idle.TopicID.IsZero() && r.isUnused() {
-				entry = idle.Entry(r.files.name)
+			if !r.state.isRemoved() { // a deletion interrupts the last checkpoint, and reports its own errors
+				c.addResult(r, err)
 			}
-			c.report.ManifestEntries[r.files.dir.Path] = append(c.report.ManifestEntries[r.files.dir.Path], entry...)
 			c.active--
 			c.closeNext()
 		})
@@ -84,6 +84,16 @@ func (c *logCloser) closeNext() {
 	if c.active == 0 {
 		c.done()
 	}
+}
+
+// addResult adds a closed log to the report.
+func (c *logCloser) addResult(r *Replica, err error) {
+	c.errs = append(c.errs, err)
+	entry := r.files.updateManifestEntry(r.partition, r.log)
+	if idle, ok := r.idleLog(); err == nil && ok && !idle.TopicID.IsZero() && r.isUnused() {
+		entry = idle.Entry(r.files.name)
+	}
+	c.report.ManifestEntries[r.files.dir.Path] = append(c.report.ManifestEntries[r.files.dir.Path], entry...)
 }
 
 // maxParallelCloses is how many logs are closed beside one another.
