@@ -120,3 +120,15 @@ func TestANewControllerWithAnotherClusterIDSaysSo(t *testing.T) {
 	c.runFor(15 * time.Second)
 	c.followAddVoter(4)
 }
+
+// Found by seed 65401004 with restores and moves. The next pull arrived while the snapshot was being stored, and the
+// node avoided the leader for two seconds. By then it needed the next snapshot, and so it never became a voter.
+func TestANewControllerCatchesUpSoonAfterItsSnapshot(t *testing.T) {
+	c := newGrowingCluster(t, 1)
+	c.add(1).SetSyncTime(10 * time.Millisecond)
+	const step = 20 * time.Millisecond
+	eventually(t, c.w, time.Minute, step, "the node pulls", func() bool { return len(c.quorum().Observers) == 1 })
+	eventually(t, c.w, time.Second, step, "the node catches up", func() bool {
+		return c.quorum().Observers[0].LastCaughtUpTimestamp > 0
+	})
+}

@@ -86,6 +86,7 @@ func (p *puller) pull() {
 			p.failures = min(p.failures+1, 6) // beyond this, maxPullTimeout applies
 		}
 		switch {
+		case errors.Is(err, quorum.ErrBusy): // this node cannot store the response yet; its source has not failed
 		case err != nil && isLeader:
 			p.leaderBackoff = min(max(2*p.leaderBackoff, minLeaderBackoff), maxLeaderBackoff)
 			p.leaderBackoffEnd = p.node.Now.Mono + p.leaderBackoff
