@@ -13,6 +13,7 @@ import (
 
 	"odradek/checker"
 	"odradek/node/metrics"
+	"odradek/sim/exemption"
 	"odradek/sim/workload/kafka"
 	"odradek/sim/world"
 )
@@ -109,7 +110,12 @@ func (g *modelGroup) compareDescriptions(got []memberDescription, subscriptionOf
 func (c *modelClient) compareClassicGroup(g *modelGroup) (problem string) {
 	req := &kmsg.DescribeGroupsRequest{Groups: []string{g.name}, IncludeAuthorizedOperations: c.OneIn(2)}
 	req.Version = c.RandomVersion(req, 4)
+	barriers := c.link.barriers
 	got := c.link.read(req).(*kmsg.DescribeGroupsResponse).Groups[0]
+	if c.Exempts(exemption.ReloadedCoordinator, g.isChanging && c.link.barriers != barriers) {
+		g.isAbandoned = true // the rebalance is lost, and the coordinator has accepted all heartbeats while it loaded
+		return ""
+	}
 	if got.State == "Dead" && c.model.SmallBatches { // the records of a downgrade may not fit into a batch
 		g.isAbandoned = true
 	}
