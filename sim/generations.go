@@ -8,6 +8,7 @@ import (
 	"odradek/checker"
 	"odradek/sim/campaign"
 	"odradek/sim/workload/driver"
+	"odradek/sim/world"
 )
 
 // generation is a cluster between two restores, with its clients.
@@ -80,6 +81,7 @@ func (r *run) playRestores(lengths []time.Duration) error {
 		r.clients.StartOperations()
 		r.clients.Continue(restored, all[origin].clients)
 		r.w.Heal()
+		forEachNode(r.w.Nodes(), (*world.Node).ResetClock) // they may have jumped during the restore
 		r.clients.DeleteOwnTopics()
 		if len(r.clients.Errors()) > 0 {
 			return errWrongResult
