@@ -194,6 +194,7 @@ func (p *Partition) With(r *PartitionChangeRecord) Partition {
 
 // merge applies a change to the partition.
 func (p *Partition) merge(r *PartitionChangeRecord) {
+	isUnclean := p.electsUncleanly(r)
 	setIfPresent(&p.Replicas, r.Replicas)
 	setIfPresent(&p.ISR, r.ISR)
 	setIfPresent(&p.ELR, r.ELR)
@@ -209,11 +210,22 @@ func (p *Partition) merge(r *PartitionChangeRecord) {
 	}
 	if r.Leader != LeaderUnchanged {
 		p.LeaderEpoch++
-		if p.LeaderRecoveryState == recovering {
+		if isUnclean {
 			p.UncleanEpoch = p.LeaderEpoch
 		}
 	}
 	p.PartitionEpoch++
+}
+
+// electsUncleanly reports whether a change is an unclean election. A partition is recovering until its ISR changes,
+// and may have clean elections before that. Kafka does not repeat the state for another unclean one, which therefore
+// shows only in a leader that was not eligible.
+func (p *Partition) electsUncleanly(r *PartitionChangeRecord) bool {
+	if r.LeaderRecoveryState != -1 {
+		return r.LeaderRecoveryState == recovering
+	}
+	isEligible := slices.Contains(p.ISR, r.Leader) || slices.Contains(p.ELR, r.Leader)
+	return p.LeaderRecoveryState == recovering && r.Leader >= 0 && !isEligible
 }
 
 // setIfPresent sets a field unless the value is nil. An empty value is stored as nil.

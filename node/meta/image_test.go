@@ -219,6 +219,35 @@ func TestOnlyALeaderCountsTheLeaderEpochUp(t *testing.T) {
 	}
 }
 
+func TestACleanElectionOfARecoveringPartitionIsNotUnclean(t *testing.T) {
+	p := Partition{Leader: 1, ISR: []int32{1}, ELR: []int32{2}, LeaderRecoveryState: recovering, LeaderEpoch: 4}
+	for name, c := range map[string]struct {
+		leader int32
+		state  int8
+		want   int32
+	}{
+		"from the ISR":            {1, -1, 0},
+		"from the ELR":            {2, -1, 0},
+		"no leader":               {NoLeader, -1, 0},
+		"unclean in Kafka":        {3, -1, 5},
+		"after a loss of storage": {1, recovering, 5},
+	} {
+		next := p.With(&PartitionChangeRecord{Leader: c.leader, LeaderRecoveryState: c.state})
+		if next.UncleanEpoch != c.want {
+			t.Errorf("%s: the last unclean election is that of epoch %d, want %d", name, next.UncleanEpoch, c.want)
+		}
+	}
+}
+
+func TestEachUncleanElectionIsRecorded(t *testing.T) {
+	p := &Partition{Leader: 1, ISR: []int32{1}, LeaderRecoveryState: recovering}
+	next := stateOf(p)
+	next.electedUncleanly, next.newLeaderEpoch = true, true // the only replica has lost its storage again
+	if r := next.record(&Topic{}, p); !IsUncleanElection(r) || p.With(r).UncleanEpoch != 1 {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestTheConfigsOfATopicGoWithIt(t *testing.T) {
 	im := NewImage()
 	replay(t, im, &TopicRecord{"a", testTopicID(1)}, configRecord(resource{ResourceTopic, "a"}, "x", "1"),

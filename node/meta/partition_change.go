@@ -132,7 +132,7 @@ func (s *partitionState) record(t *Topic, p *Partition) *PartitionChangeRecord {
 	if s.leader != p.Leader || s.newLeaderEpoch || len(difference(p.Replicas, s.replicas)) > 0 {
 		r.Leader = s.leader
 	}
-	if s.recoveryState != p.LeaderRecoveryState {
+	if s.recoveryState != p.LeaderRecoveryState || (s.electedUncleanly && r.Leader != LeaderUnchanged) {
 		r.LeaderRecoveryState = s.recoveryState
 	}
 	changed := setIfChanged(&r.ISR, p.ISR, s.isr)
