@@ -16,8 +16,10 @@ var unbudgetedReads = map[string][]string{
 	"odradek/internal/wholebatch.Records": nil,
 	kmsgPackage + ".Record":               nil,
 	kmsgPackage + ".RecordBatch":          nil,
-	recordPackage + ".ReadOwn":            {"node/quorum", "node/controller", "node/coordinator", "node/tier"},
-	recordPackage + ".NewCompressor":      {"node/broker", "node/replicas", "node/storage/decompress"},
+	recordPackage + ".ReadOwn": {
+		"node/quorum", "node/controller", "node/coordinator", "node/tier", "node/adopt",
+	},
+	recordPackage + ".NewCompressor": {"node/broker", "node/replicas", "node/storage/decompress"},
 }
 
 // readsRecordsWithBudget reports code of a node that could decode a client's batch without a budget.

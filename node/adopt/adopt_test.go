@@ -375,3 +375,38 @@ func FuzzKafkaFiles(f *testing.F) {
 		recordForKafka(data)
 	})
 }
+
+func TestStreamsGroupsAreNamedAndRefused(t *testing.T) {
+	n := newKafkaNode(t)
+	n.addRecord(&meta.FeatureLevelRecord{Name: "streams.version", Level: 1})
+	findings := func() (text string) {
+		n.Run(t, func(task *env.Task) error {
+			p, err := FromKafka(task, n.config, true)
+			if err == nil {
+				text = fmt.Sprint(p.Findings, p.Check())
+			}
+			return err
+		})
+		return text
+	}
+	if got := findings(); got != "[] <nil>" {
+		t.Errorf("without groups: %s", got)
+	}
+	b := record.NewBuilder(nil)
+	for _, r := range []record.Record{
+		{Key: []byte("\x00\x11\x00\x07billing"), Value: []byte{0}},
+		{Key: []byte("\x00\x11\x00\x09converted"), Value: []byte{0}},
+		{Key: []byte("\x00\x11\x00\x09converted")},
+		{Key: []byte("\x00\x03\x00\x08consumer"), Value: []byte{0}},
+	} {
+		b.Append(r)
+	}
+	batch, _ := b.Build()
+	n.write("d/b/__consumer_offsets-7/00000000000000000000.log", string(batch))
+	got := findings()
+	for _, want := range []string{"does not have: billing\n", "group.protocol=classic", ErrRefused.Error()} {
+		if !strings.Contains(got, want) {
+			t.Errorf("no %q in: %s", want, got)
+		}
+	}
+}

@@ -44,12 +44,13 @@ var (
 		"Lower them with kafka-features downgrade, or use a newer version of Odradek.")
 	unknownVoters = newFinding(Refused, "neither the metadata log nor the configuration names the voters",
 		"Set controller.quorum.voters as it was.")
+	streamsGroups = newFinding(Refused, "applications use streams groups (KIP-1071), which Odradek does not have",
+		"While Kafka runs, stop all instances of each, wait until its group is empty, and start them with "+
+			"group.protocol=classic; the offsets are kept. Delete unused groups with kafka-streams-groups --delete.")
 	delegationTokens = newFinding(Lost, "delegation tokens, of the owners",
 		"Give the clients that use them SCRAM users first.")
 	ignoredConfig = newFinding(Lost, "dynamic configs are kept, but have no effect",
 		"Check that you can do without them; see docs/reference/configuration.md.")
-	streamsGroups = newFinding(Note, "streams groups (KIP-1071) are enabled, and Odradek has none",
-		"If kafka-groups --list shows any, restart these applications with group.protocol=classic first.")
 	withoutELR = newFinding(Note, "eligible leader replicas (KIP-966) stay off",
 		"The guarantees in docs/internals/design.md need them: "+
 			"kafka-features upgrade --feature eligible.leader.replicas.version=1")

@@ -55,6 +55,7 @@ func FromKafka(t *env.Task, b *config.Broker, isRunning bool) (*Plan, error) {
 			return nil, err
 		}
 	}
+	p.checkStreamsGroups(t)
 	p.apply = func(t *env.Task) error { return p.takeOver(t, log) }
 	return p, nil
 }
@@ -99,8 +100,6 @@ func (p *Plan) checkFeatures() {
 			p.add(unknownFeature, subject)
 		case f.Name == "metadata.version" && f.Max < firstMetadataVersion:
 			p.add(oldMetadata, subject)
-		case f.Name == "streams.version":
-			p.add(streamsGroups, subject)
 		}
 	}
 	if p.image.FeatureLevel("eligible.leader.replicas.version") == 0 {
