@@ -24,6 +24,10 @@ func (s *shard) describeLogDirs(k *call, req *kmsg.DescribeLogDirsRequest) {
 		s.describeBackup(k, flushes)
 		return
 	}
+	if isHealth, contactsVoters := wire.ParseHealthRequest(req); isHealth {
+		s.describeHealth(k, contactsVoters)
+		return
+	}
 	var all []replicas.PartitionSize
 	left := s.node.shards
 	for i := range s.node.shards {

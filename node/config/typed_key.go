@@ -36,6 +36,9 @@ func (k TextKey) String() string { return k.name }
 // String returns the name of the property.
 func (k ListKey) String() string { return k.name }
 
+// String returns the name of the key.
+func (k OptionalIntKey) String() string { return k.name }
+
 func intKey(name string) IntKey {
 	if mustFind(brokerKeys, name, short, integer, long).Default == nil {
 		panic("config: " + name + " may be null")

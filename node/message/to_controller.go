@@ -25,6 +25,7 @@ type Controller interface {
 	// controller has replayed until now.
 	AfterDeletions(done func())
 	DescribeStore(StoreRequest) wire.StoreStatus
+	DescribeHealth(q HealthRequest, reply func(wire.Health))
 }
 
 // ForwardRequest is a request for the active controller. The response is nil if there is no active
@@ -99,4 +100,12 @@ type StoreRequest struct{ Flushes bool }
 // Serve replies at once.
 func (q StoreRequest) Serve(c Controller, _ int, reply func(wire.StoreStatus)) {
 	reply(c.DescribeStore(q))
+}
+
+// HealthRequest requests the health of the node. With ContactsVoters the node finds out which voters respond.
+type HealthRequest struct{ ContactsVoters bool }
+
+// Serve replies when all voters have responded or timed out.
+func (q HealthRequest) Serve(c Controller, _ int, reply func(wire.Health)) {
+	c.DescribeHealth(q, reply)
 }

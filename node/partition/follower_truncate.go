@@ -127,3 +127,6 @@ func (f *Follower) decodeProducers(snapshot []byte, out *env.Outbox) *producers.
 // CommittedTruncations returns how often the log was truncated below the high watermark. Only an
 // unclean election, or a log without syncs, allows that.
 func (f *Follower) CommittedTruncations() int { return f.committedTruncations }
+
+// RefusesLeader reports whether the replica does not follow, because the leader lacks committed records.
+func (f *Follower) RefusesLeader() bool { return f.refusedEpoch == f.local.state.LeaderEpoch }

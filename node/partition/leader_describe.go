@@ -56,3 +56,28 @@ func (l *Leader) PendingISRChange() (proposal Proposal, joining int32, ok bool) 
 	}
 	return l.pending.proposal, l.pending.joining, true
 }
+
+// JoinStatus is what a leader knows about a follower that is not in the ISR.
+type JoinStatus struct {
+	IsActive   bool          // its broker is neither fenced nor shutting down
+	HasFetched bool          // the present process of its broker has, in this leader epoch
+	Silence    time.Duration // since its last fetch, if that is longer than replica.lag.time.max.ms; else 0
+	Missing    int64         // records that it needs to join
+	Undeleted  int64         // records that only the leader has deleted
+}
+
+// DescribeJoin returns how far a follower is from each condition of expandISR. This replica must lead, and have a log.
+func (l *Leader) DescribeJoin(now env.Time, id int32) (s JoinStatus) {
+	_, s.IsActive = l.local.state.BrokerStatus(id)
+	f := l.follower(id)
+	if f == nil || f.durableEnd < 0 || !l.isEligible(f) {
+		return s
+	}
+	s.HasFetched = true
+	if silence := now.Mono - f.lastFetch; silence > l.maxLag {
+		s.Silence = silence
+	}
+	s.Missing = max(max(l.local.highWatermark, l.epochStart)-f.durableEnd, 0)
+	s.Undeleted = max(l.local.log.Start()-f.logStart, 0)
+	return s
+}

@@ -27,6 +27,7 @@
 //	refusedBatches   keeps retries in order     sizeChecker     checks what a start has skipped
 //	mover            changes log directories    tiering         uses the object store
 //	prefixLimits     limits the bytes of topic prefixes
+//	obstacleLog      logs why replicas stay out of the ISR (obstacles.go)
 //
 // A Replica (replica.go) is in one state of its lifecycle (lifecycle.go), and has a set of
 // background jobs (jobs.go). A replica with missing or damaged records is repaired (repair.go) or

@@ -310,6 +310,7 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	}
 	r.fetching.pauseUntil = f.shard.Now.Mono + f.backoff(r.fetching.failures)
 	r.fetching.failures++
+	r.errors.fetch = err
 	f.shard.After(f.backoff(r.fetching.failures), func() { f.schedule(r) })
 }
 

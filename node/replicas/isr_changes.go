@@ -70,6 +70,7 @@ func (a *isrChanges) send() {
 			a.inFlight--
 			errs := alterPartitionErrors(resp, len(changes))
 			for i, x := range changes {
+				x.replica.errors.proposal, x.replica.errors.proposalEpoch = errs[i], x.proposal.PartitionEpoch
 				x.replica.s.replicas.changes.add(x.replica)
 				x.replica.partition.Leader().HandleProposalResponse(a.shard.Now, x.proposal, errs[i])
 			}

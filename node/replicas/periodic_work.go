@@ -65,6 +65,7 @@ func (s *Set) tickPartitions() {
 	for r := range s.active.openLogs() {
 		r.partition.Follower().FollowLeaderStart(s.Now, s.Out)
 	}
+	s.obstacles.check(s.shard, &s.active)
 	hasRemoved := false
 	s.active.removeIdle(func(r *Replica) {
 		s.checkpointer.count(r)

@@ -61,6 +61,7 @@ type Replica struct {
 	repairing      repairStatus
 	cleaning       cleanerStatus
 	moving         moveStatus
+	errors         replicationErrors
 	tiering        *tieringStatus // nil: it has never led with a remote log
 	backupLag      *tier.Lag      // nil: the topic is not backed up
 	stall          diskStall

@@ -59,6 +59,7 @@ type Set struct {
 	// Replication.
 	fetchers   fetchers
 	isrChanges isrChanges
+	obstacles  obstacleLog
 
 	// Periodic work.
 	active       activeReplicas
