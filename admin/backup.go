@@ -22,14 +22,17 @@ func FetchBackups(ctx context.Context, cl *kgo.Client, brokers []int32, flushes 
 	found := make([]Backup, len(brokers))
 	var all sync.WaitGroup
 	for i, id := range brokers {
-		all.Go(func() {
-			resp, err := send[*kmsg.DescribeLogDirsResponse](ctx, cl.Broker(int(id)), wire.NewBackupRequest(flushes))
-			found[i] = Backup{Broker: id, Err: err}
-			if err == nil {
-				found[i].Status = wire.BackupStatusOf(resp)
-			}
-		})
+		all.Go(func() { found[i] = FetchBackup(ctx, Broker(cl, id), id, flushes) })
 	}
 	all.Wait()
 	return found
+}
+
+// FetchBackup queries the broker with this id.
+func FetchBackup(ctx context.Context, broker kmsg.Requestor, id int32, flushes bool) Backup {
+	resp, err := send[*kmsg.DescribeLogDirsResponse](ctx, broker, wire.NewBackupRequest(flushes))
+	if err != nil {
+		return Backup{Broker: id, Err: err}
+	}
+	return Backup{Broker: id, Status: wire.BackupStatusOf(resp)}
 }

@@ -19,8 +19,10 @@
 //	throttle.go       the configs that limit the rate of moves
 //	topic*.go         partitions and their health: the one definition of "under-replicated"
 //	transaction*.go   lists transactions, and finds and aborts those that hang (KIP-664)
+//	unreachable.go    lets requests succeed although a broker has just stopped, or is silent
 //
 // Package scale below it adds and removes brokers, and package planner chooses the moves for that.
+// Package diagnosis finds the problems of a cluster.
 //
 // A function that sends to a single node takes a kmsg.Requestor, so that the caller can choose the node.
 // Errors of the protocol wrap a *kerr.Error.

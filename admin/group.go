@@ -171,10 +171,9 @@ func FetchPositions(ctx context.Context, cl *kgo.Client, g *Group) ([]Position, 
 // withLogEnds adds the log ends, and returns the positions sorted by partition.
 func withLogEnds(ctx context.Context, cl *kgo.Client, found map[Partition]*Position) (all []Position, err error) {
 	partitions := Sorted(found)
-	topics := TopicsOf(partitions)
 	ends := kadm.ListedOffsets{}
-	if len(topics) > 0 {
-		ends, err = ListOffsets(ctx, cl, LogEnd, topics...)
+	if len(partitions) > 0 {
+		ends, err = ListOffsets(ctx, cl, LogEnd, partitions)
 		if err != nil {
 			return nil, fmt.Errorf("log ends: %w", err)
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -20,14 +19,11 @@ type ListedGroup struct {
 // ListGroups returns all groups, sorted by name. It sends one request to each broker, which returns the
 // groups that it coordinates.
 func ListGroups(ctx context.Context, cl *kgo.Client) (all []ListedGroup, err error) {
-	for _, shard := range cl.RequestSharded(ctx, kmsg.NewPtrListGroupsRequest()) {
-		if shard.Err != nil {
-			return nil, fmt.Errorf("list groups: %w", shard.Err)
-		}
-		resp := shard.Resp.(*kmsg.ListGroupsResponse)
-		if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
-			return nil, fmt.Errorf("list groups of broker %d: %w", shard.Meta.NodeID, err)
-		}
+	responses, err := sendToAll[*kmsg.ListGroupsResponse](ctx, cl, kmsg.NewPtrListGroupsRequest())
+	if err != nil {
+		return nil, fmt.Errorf("list groups: %w", err)
+	}
+	for _, resp := range responses {
 		for _, g := range resp.Groups {
 			all = append(all, ListedGroup{g.Group, groupTypeOf(g.GroupType), g.GroupState, g.ProtocolType})
 		}

@@ -31,13 +31,15 @@ type PartitionReset struct {
 func PlanReset(
 	ctx context.Context, cl *kgo.Client, s ResetSpec, set kadm.TopicsSet, committed kadm.OffsetResponses,
 ) ([]PartitionReset, error) {
-	starts, ends, err := logBounds(ctx, cl, set.Topics())
+	var partitions []Partition
+	set.Each(func(topic string, index int32) { partitions = append(partitions, Partition{topic, index}) })
+	starts, ends, err := logBounds(ctx, cl, partitions)
 	if err != nil {
 		return nil, err
 	}
 	var since kadm.ListedOffsets
 	if s.Since != nil {
-		since, err = ListOffsets(ctx, cl, s.Since.UnixMilli(), set.Topics()...)
+		since, err = ListOffsets(ctx, cl, s.Since.UnixMilli(), partitions)
 		if err != nil {
 			return nil, fmt.Errorf("offsets by time: %w", err)
 		}
@@ -72,11 +74,11 @@ func PlanReset(
 	return all, failed
 }
 
-// logBounds returns the start and the end of the log of every partition of the topics.
-func logBounds(ctx context.Context, cl *kgo.Client, topics []string) (starts, ends kadm.ListedOffsets, err error) {
-	starts, err = ListOffsets(ctx, cl, LogStart, topics...)
+// logBounds returns the start and the end of the log of each partition.
+func logBounds(ctx context.Context, cl *kgo.Client, of []Partition) (starts, ends kadm.ListedOffsets, err error) {
+	starts, err = ListOffsets(ctx, cl, LogStart, of)
 	if err == nil {
-		ends, err = ListOffsets(ctx, cl, LogEnd, topics...)
+		ends, err = ListOffsets(ctx, cl, LogEnd, of)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("log ends: %w", err)

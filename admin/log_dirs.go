@@ -60,7 +60,7 @@ func FetchStorage(ctx context.Context, cl *kgo.Client, brokers []int32, only ...
 	var all sync.WaitGroup
 	for _, id := range brokers {
 		all.Go(func() {
-			dirs, err := LogDirs(ctx, cl.Broker(int(id)), only...)
+			dirs, err := LogDirs(ctx, Broker(cl, id), only...)
 			mu.Lock()
 			defer mu.Unlock()
 			found[id] = Storage{dirs, err}

@@ -16,10 +16,11 @@ const (
 	LogStart = -2
 )
 
-// ListOffsets returns the offset for a timestamp in each partition of the topics; -1 if no record is that new.
-// Unlike kadm it does not wait for partitions without a leader. They get an error, and the others their offset.
-func ListOffsets(ctx context.Context, cl *kgo.Client, timestamp int64, topics ...string) (kadm.ListedOffsets, error) {
-	return OffsetQuery{Timestamp: timestamp}.List(ctx, cl, topics...)
+// ListOffsets returns the offset for a timestamp in each of the partitions; -1 if no record is that new. Unlike kadm it
+// needs no other partitions, and does not wait for those without a leader. They get an error, and the others their
+// offset. Partitions that do not exist are left out.
+func ListOffsets(ctx context.Context, cl *kgo.Client, timestamp int64, of []Partition) (kadm.ListedOffsets, error) {
+	return OffsetQuery{Timestamp: timestamp}.List(ctx, cl, of)
 }
 
 // OffsetQuery selects an offset in a log.
@@ -28,9 +29,17 @@ type OffsetQuery struct {
 	ReadCommitted bool // the log ends at its last stable offset
 }
 
-// List is ListOffsets for a query.
-func (q OffsetQuery) List(ctx context.Context, cl *kgo.Client, topics ...string) (kadm.ListedOffsets, error) {
-	found, err := kadm.NewClient(cl).ListTopicsWithInternal(ctx, topics...)
+// List is ListOffsets for a query. It waits for the successor of a leader that has just stopped.
+func (q OffsetQuery) List(ctx context.Context, cl *kgo.Client, of []Partition) (all kadm.ListedOffsets, _ error) {
+	err := whileUnreachable(ctx, func() (err error) {
+		all, err = q.listOnce(ctx, cl, of)
+		return err
+	})
+	return all, err
+}
+
+func (q OffsetQuery) listOnce(ctx context.Context, cl *kgo.Client, of []Partition) (kadm.ListedOffsets, error) {
+	found, err := kadm.NewClient(cl).ListTopicsWithInternal(ctx, TopicsOf(of)...)
 	if err != nil {
 		return nil, err
 	}
@@ -38,10 +47,14 @@ func (q OffsetQuery) List(ctx context.Context, cl *kgo.Client, topics ...string)
 	if q.ReadCommitted {
 		req.IsolationLevel = 1
 	}
-	for name, t := range found {
+	for name, indexes := range ByTopic(of) {
 		all[name] = map[int32]kadm.ListedOffset{}
 		requested := kmsg.ListOffsetsRequestTopic{Topic: name}
-		for index, p := range t.Partitions {
+		for _, index := range indexes {
+			p, exists := found[name].Partitions[index]
+			if !exists {
+				continue
+			}
 			all[name][index] = kadm.ListedOffset{
 				Topic: name, Partition: index, Offset: -1, Err: kerr.LeaderNotAvailable,
 			}

@@ -16,6 +16,14 @@ type Partition struct {
 // PartitionOf returns a Partition.
 func PartitionOf(topic string, index int32) Partition { return Partition{topic, index} }
 
+// PartitionsOf returns some partitions of a topic.
+func PartitionsOf(topic string, indexes []int32) (all []Partition) {
+	for _, index := range indexes {
+		all = append(all, Partition{topic, index})
+	}
+	return all
+}
+
 func (p Partition) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Index) }
 
 // Compare orders partitions by topic and index.

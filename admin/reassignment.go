@@ -12,12 +12,13 @@ import (
 type Reassignment = kmsg.ListPartitionReassignmentsResponseTopicPartition
 
 // OldReplicas returns the replicas that a partition had before its reassignment.
-func OldReplicas(r Reassignment) []int32 { return without(r.Replicas, r.AddingReplicas) }
+func OldReplicas(r Reassignment) []int32 { return Without(r.Replicas, r.AddingReplicas) }
 
 // TargetReplicas returns the replicas that a partition has after its reassignment.
-func TargetReplicas(r Reassignment) []int32 { return without(r.Replicas, r.RemovingReplicas) }
+func TargetReplicas(r Reassignment) []int32 { return Without(r.Replicas, r.RemovingReplicas) }
 
-func without(ids, others []int32) []int32 {
+// Without returns the ids that are not among others.
+func Without(ids, others []int32) []int32 {
 	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool { return slices.Contains(others, id) })
 }
 

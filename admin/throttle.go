@@ -20,7 +20,7 @@ var (
 type Transfer struct{ Sources, Targets []int32 }
 
 // NewTransfer returns the transfer that moves a partition from one set of replicas to another.
-func NewTransfer(from, to []int32) Transfer { return Transfer{from, without(to, from)} }
+func NewTransfer(from, to []int32) Transfer { return Transfer{from, Without(to, from)} }
 
 // ListThrottledReplicas returns a change for each topic that lists the replicas of these transfers, and no others.
 // It also returns the brokers that need a rate, sorted.

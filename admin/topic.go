@@ -16,6 +16,14 @@ type (
 	PartitionInfo = kmsg.DescribeTopicPartitionsResponseTopicPartition
 )
 
+// TopicName returns the name of a topic; "?" if the response has none.
+func TopicName(t TopicInfo) string {
+	if t.Topic == nil {
+		return "?"
+	}
+	return *t.Topic
+}
+
 // DefaultPageSize is the number of partitions in one response to DescribeTopicPartitions.
 const DefaultPageSize = 2000
 

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -31,16 +30,13 @@ func ListTransactions(
 	if pattern != "" {
 		req.TransactionalIDPattern = &pattern
 	}
-	for _, shard := range cl.RequestSharded(ctx, req) {
-		if shard.Err != nil {
-			return nil, fmt.Errorf("list transactions: %w", shard.Err)
-		}
-		resp := shard.Resp.(*kmsg.ListTransactionsResponse)
-		if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
-			return nil, fmt.Errorf("list transactions of broker %d: %w", shard.Meta.NodeID, err)
-		}
+	responses, err := sendToAll[*kmsg.ListTransactionsResponse](ctx, cl, req)
+	if err != nil {
+		return nil, fmt.Errorf("list transactions: %w", err)
+	}
+	for broker, resp := range responses {
 		for _, t := range resp.TransactionStates {
-			all = append(all, ListedTransaction{t.TransactionalID, shard.Meta.NodeID, t.ProducerID, t.TransactionState})
+			all = append(all, ListedTransaction{t.TransactionalID, broker, t.ProducerID, t.TransactionState})
 		}
 	}
 	slices.SortFunc(all, func(a, b ListedTransaction) int { return strings.Compare(a.ID, b.ID) })

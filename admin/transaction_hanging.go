@@ -22,7 +22,11 @@ func FindHanging(ctx context.Context, adm *kadm.Client, all []Producer, minAge t
 	if len(open) == 0 {
 		return nil, nil
 	}
-	known, err := coordinatedPartitions(ctx, adm, open)
+	var known map[int64]kadm.TopicsSet
+	err := whileUnreachable(ctx, func() (err error) {
+		known, err = coordinatedPartitions(ctx, adm, open)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}

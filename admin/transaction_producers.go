@@ -26,7 +26,11 @@ func DescribeProducers(ctx context.Context, from kmsg.Requestor, partitions ...P
 	for topic, indexes := range ByTopic(partitions) {
 		req.Topics = append(req.Topics, kmsg.DescribeProducersRequestTopic{Topic: topic, Partitions: indexes})
 	}
-	resp, err := req.RequestWith(ctx, from)
+	var resp *kmsg.DescribeProducersResponse
+	err := whileUnreachable(ctx, func() (err error) {
+		resp, err = req.RequestWith(ctx, from)
+		return err
+	})
 	if err != nil {
 		return nil, fmt.Errorf("describe producers: %w", err)
 	}

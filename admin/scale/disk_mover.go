@@ -95,7 +95,7 @@ func (c *Client) cancelDiskMove(ctx context.Context, m DiskMove) error {
 	if _, future := s.Locate(m.partition()); future == "" {
 		return s.Err
 	}
-	return admin.MoveReplica(ctx, c.kafka.Broker(int(m.Broker)), m.partition(), m.From)
+	return admin.MoveReplica(ctx, admin.Broker(c.kafka, m.Broker), m.partition(), m.From)
 }
 
 // setDiskRate sets the throttle of brokers in bytes per second; 0 removes it.

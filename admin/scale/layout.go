@@ -62,25 +62,60 @@ func (c *Client) load(ctx context.Context) (_ *Layout, err error) {
 	return l, c.checkHiddenTopics(ctx, l)
 }
 
+// NewLayout returns the layout of a cluster that the caller has described. storage is by broker.
+func NewLayout(
+	nodes []admin.Node, storage map[int32]admin.Storage, topics []admin.TopicInfo, details *admin.TopicDetails,
+) *Layout {
+	l := &Layout{
+		brokers: brokersOf(nodes, storage), partitions: map[admin.Partition]partitionState{},
+		configs: details.Configs, moving: details.Moving,
+	}
+	for _, t := range topics {
+		for _, p := range t.Partitions {
+			state := partitionState{Partition: p.Partition, Leader: p.LeaderID, Replicas: p.Replicas, ISR: p.ISR}
+			l.partitions[admin.PartitionOf(admin.TopicName(t), p.Partition)] = state
+		}
+	}
+	return l
+}
+
+// WithoutMoves returns the layout after all reassignments are cancelled.
+func (l *Layout) WithoutMoves() *Layout {
+	next := &Layout{brokers: l.brokers, partitions: maps.Clone(l.partitions), configs: l.configs}
+	for p, r := range l.moving {
+		if state, exists := next.partitions[p]; exists {
+			state.Replicas = admin.OldReplicas(r)
+			next.partitions[p] = state
+		}
+	}
+	return next
+}
+
 func (c *Client) loadBrokers(ctx context.Context) (map[int32]broker, error) {
 	nodes, err := c.brokers(ctx)
 	if err != nil {
 		return nil, err
 	}
 	storage := c.storage(ctx, unfenced(nodes))
+	for _, n := range nodes {
+		if err := storage[n.NodeID].Err; errors.Is(err, kerr.ClusterAuthorizationFailed) {
+			return nil, fmt.Errorf("log directories of broker %d: %w", n.NodeID, err)
+		}
+	}
+	return brokersOf(nodes, storage), ctx.Err() // otherwise a lack of time would look like stopped brokers
+}
+
+func brokersOf(nodes []admin.Node, storage map[int32]admin.Storage) map[int32]broker {
 	all := map[int32]broker{}
 	for _, n := range nodes {
 		b := broker{Storage: storage[n.NodeID]}
-		if errors.Is(b.Err, kerr.ClusterAuthorizationFailed) {
-			return nil, fmt.Errorf("log directories of broker %d: %w", n.NodeID, b.Err)
-		}
 		b.isUp = !n.IsFenced && (b.Err == nil || admin.IsUnsupported(b.Err))
 		if n.Rack != nil {
 			b.rack = *n.Rack
 		}
 		all[n.NodeID] = b
 	}
-	return all, ctx.Err() // otherwise a lack of time would look like stopped brokers
+	return all
 }
 
 // storage returns the log directories of brokers. One that does not respond leaves time for further requests.

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/admin"
+	"odradek/admin/diagnosis"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/node/meta"
 	"odradek/node/wire"
@@ -132,7 +133,7 @@ func beginFlush(ctx context.Context, cl *kgo.Client) (*flush, error) {
 	f.known = map[meta.PartitionKey]bool{}
 	for _, t := range topics {
 		for _, p := range t.Partitions {
-			key, name := meta.PartitionKey{Topic: t.TopicID, Index: p.Partition}, displayName(t)
+			key, name := meta.PartitionKey{Topic: t.TopicID, Index: p.Partition}, admin.TopicName(t)
 			f.add(key, name, p.LeaderEpoch)
 		}
 	}
@@ -170,8 +171,8 @@ func (f *flush) update(backups []admin.Backup) string {
 	}
 	f.known = nil
 	var store, transaction, other string
-	for _, p := range slices.Backward(storeProblems(backups)) {
-		store = p.text + ". " + p.remedy
+	for _, p := range slices.Backward(diagnosis.StoreProblems(backups)) {
+		store = p.Text + ". " + p.Remedy
 	}
 	all := f.pending
 	f.pending = nil

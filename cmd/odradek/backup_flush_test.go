@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"odradek/admin"
+	"odradek/admin/diagnosis"
 	"odradek/node/wire"
 )
 
@@ -50,10 +51,9 @@ func TestTheDescriptionOfAClusterHasTheStateOfItsBackup(t *testing.T) {
 	s := savedBackup()
 	s.Lag, s.Failure, s.DamagedRanges, s.Partitions[0].HasFailed = 4200*time.Millisecond, "it is down", 2, true
 	s.Partitions = append(s.Partitions, wire.PartitionBackup{Topic: "plain"})
-	state, out := healthyState(), &strings.Builder{}
-	state.backups = []admin.Backup{{Broker: 1, Status: s}}
-	printBackup(out, state.backups, state.topics)
-	printProblems(out, state)
+	backups, out := []admin.Backup{{Broker: 1, Status: s}}, &strings.Builder{}
+	printBackup(out, backups, nil)
+	printProblems(out, diagnosis.StoreProblems(backups))
 	for _, want := range []string{
 		"Backup: lacks changes of the last 5s\n", "Not backed up: plain\n", "object store: it is down", "in 2 ranges",
 		"t-0 cannot upload",

@@ -3,6 +3,7 @@ package main
 // clusterCmd holds the commands that concern the cluster as a whole.
 type clusterCmd struct {
 	Describe     clusterDescribeCmd `cmd:"" help:"Show the metadata quorum, the brokers, unhealthy partitions, and how to fix problems."`
+	Bundle       bundleCmd          `cmd:"" help:"Write what a bug report needs into a file, without secrets or records."`
 	Top          topCmd             `cmd:"" help:"Show the busiest clients, users and topics, and the users that are closest to a limit."`
 	Balance      balanceCmd         `cmd:"" help:"Plan moves that even out the replicas, bytes and leaders of the brokers; --execute carries them out."`
 	Drain        drainCmd           `cmd:"" help:"Cordon brokers, and move all their replicas to others."`

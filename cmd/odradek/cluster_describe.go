@@ -8,12 +8,9 @@ import (
 	"slices"
 	"sync"
 	"text/tabwriter"
-	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/admin"
+	"odradek/admin/diagnosis"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/node/wire"
@@ -24,89 +21,88 @@ type clusterDescribeCmd struct {
 	cluster.Flags
 }
 
-// Run prints the quorum, the brokers, the unhealthy partitions, and the problems. If the quorum does not
+// Run prints the quorum, the brokers, the unhealthy partitions, the moves, and the problems. If the quorum does not
 // answer, the rest is still printed.
 func (c *clusterDescribeCmd) Run() error {
-	return c.WithClient(c.describe)
+	return c.WithSource(func(s *cluster.Source) error {
+		state, err := diagnosis.Collect(s)
+		if err != nil {
+			return err
+		}
+		return printCluster(os.Stdout, s, state)
+	})
 }
 
-func (c *clusterDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
-	brokers, err := admin.DescribeCluster(ctx, cl, admin.BrokerEndpoints, true)
-	if err != nil {
-		return fmt.Errorf("describe the cluster: %w", err)
-	}
-	topics, err := admin.DescribeTopics(ctx, cl, nil, admin.DefaultPageSize)
-	if err != nil {
-		return err
-	}
-	fmt.Printf("Cluster %s\n\n", brokers.ClusterID)
-	quorum, err := c.showQuorum(ctx)
-	if err != nil {
-		return err
-	}
-	var versions []wire.NodeVersion
-	if quorum != nil {
-		versions = wire.NodeVersionsIn(quorum)
-	}
-	ofBrokers := brokerVersions(ctx, cl, brokers.Brokers)
-	printBrokers(os.Stdout, brokers.Brokers, topics)
-	printVersions(os.Stdout, versions, ofBrokers)
-	more, end := c.RequestContext() // a new timeout: unreachable brokers may have used up the first one
-	defer end()
-	details, err := admin.LoadTopicDetails(more, cl, topics)
-	if err != nil {
-		return err
-	}
-	ends := admin.FetchReplicaLogEnds(more, cl, topics)
-	if quorum != nil {
-		loadReassignments(more, cl, details, topics)
-	}
-	if err := printPartitions(os.Stdout, topics, details, ends); err != nil {
-		return err
-	}
-	last, stop := context.WithTimeout(context.Background(), admin.BrokerTimeout)
-	defer stop()
-	state := clusterState{brokers: brokers.Brokers, quorum: quorum, topics: topics, details: details}
+func printCluster(w io.Writer, s *cluster.Source, state *diagnosis.Cluster) error {
+	var ofController, ofBrokers []wire.NodeVersion
+	var ends admin.ReplicaLogEnds
 	var both sync.WaitGroup
-	both.Go(func() { state.storage = admin.FetchStorage(last, cl, details.Live, admin.NoPartition) })
-	both.Go(func() { state.backups = admin.FetchBackups(last, cl, details.Live, false) })
+	both.Go(func() { ofBrokers = brokerVersions(s, state.Brokers) })
+	both.Go(func() { ends = admin.FetchReplicaLogEnds(context.Background(), s.Client, state.Topics) })
 	both.Wait()
-	printBackup(os.Stdout, state.backups, topics)
-	printProblems(os.Stdout, state)
+	fmt.Fprintf(w, "Cluster %s\n\n", state.ID)
+	if quorum := state.Quorum; quorum != nil {
+		console.PrintQuorum(w, &quorum.Topics[0].Partitions[0], quorum.Nodes)
+		ofController = wire.NodeVersionsIn(quorum)
+	} else {
+		fmt.Fprintf(w, "Controller: unknown (%v)\n\n", state.QuorumErr)
+	}
+	printBrokers(w, state.Brokers, state.Topics)
+	printVersions(w, ofController, ofBrokers)
+	if err := printPartitions(w, state.Topics, state.Details, ends); err != nil {
+		return err
+	}
+	printMoves(w, state)
+	printBackup(w, state.Backups(), state.Topics)
+	printProblems(w, state.Problems())
 	return nil
 }
 
-// quorumTimeout bounds the wait for the active controller. Without a majority of the voters there
-// is none, and the state of the brokers is worth showing then.
-const quorumTimeout = 3 * time.Second
+// maxPrintedMoves is the default of --max-moves, so that all moves of one command are shown.
+const maxPrintedMoves = 10
 
-// showQuorum prints the state of the metadata quorum. It uses its own connection: a broker
-// answers the requests of a connection in order, and finding the controller may take long. It returns
-// nil if no active controller has answered.
-func (c *clusterDescribeCmd) showQuorum(ctx context.Context) (*kmsg.DescribeQuorumResponse, error) {
-	cl, err := c.Dial(ctx)
-	if err != nil {
-		return nil, err
+// printMoves prints the reassignments in progress and their throttle; nothing if there is none.
+func printMoves(w io.Writer, state *diagnosis.Cluster) {
+	if state.MovesErr != nil {
+		fmt.Fprintf(w, "Moves: unknown (%v). Replicas that are being added count as missing\n", state.MovesErr)
 	}
-	defer cl.Close()
-	ctx, cancel := context.WithTimeout(ctx, quorumTimeout)
-	defer cancel()
-	resp, err := admin.DescribeQuorum(ctx, cl)
-	if err != nil {
-		fmt.Printf("Controller: unknown (%v)\n\n", err)
-		return nil, nil
+	moves := state.Moves()
+	if len(moves) == 0 {
+		return
 	}
-	console.PrintQuorum(os.Stdout, &resp.Topics[0].Partitions[0], resp.Nodes)
-	return resp, nil
+	throttle := "not throttled"
+	if rate, isThrottled := state.MoveThrottle(); isThrottled {
+		throttle = fmt.Sprintf("throttled to %v/s", console.Bytes(rate))
+	}
+	fmt.Fprintf(w, "Moves: %d in progress, %s\n", len(moves), throttle)
+	for _, m := range moves[:min(len(moves), maxPrintedMoves)] {
+		fmt.Fprintf(w, "\t%s: %v -> %v", m.Partition, m.From, m.To)
+		for _, reason := range m.Waiting {
+			fmt.Fprintf(w, "; waits for %s", reason)
+		}
+		fmt.Fprintln(w)
+	}
 }
 
-func printBrokers(w io.Writer, brokers []admin.Node, topics []admin.TopicInfo) {
+// printProblems prints each problem with its remedy; nothing if there is none.
+func printProblems(w io.Writer, all []diagnosis.Problem) {
+	if len(all) > 0 {
+		fmt.Fprintln(w, "\nProblems:")
+	}
+	for _, p := range all {
+		fmt.Fprintf(w, "- %s.\n  %s\n", p.Text, p.Remedy)
+	}
+}
+
+func printBrokers(w io.Writer, brokers []diagnosis.Broker, topics []admin.TopicInfo) {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "BROKER\tADDRESS\tSTATE\tRACK\tLEADS\tREPLICAS")
 	for _, b := range brokers {
 		state := "in service"
 		if b.IsFenced {
 			state = "fenced"
+		} else if b.Err != nil {
+			state = "no response"
 		}
 		rack := "-"
 		if b.Rack != nil {
@@ -119,18 +115,20 @@ func printBrokers(w io.Writer, brokers []admin.Node, topics []admin.TopicInfo) {
 	fmt.Fprintln(w)
 }
 
-// brokerVersions queries all brokers concurrently and gives up after admin.BrokerTimeout.
-func brokerVersions(
-	ctx context.Context, cl *kgo.Client, brokers []admin.Node,
-) []wire.NodeVersion {
-	ctx, cancel := context.WithTimeout(ctx, admin.BrokerTimeout)
-	defer cancel()
+// brokerVersions queries the brokers that have responded, all at once.
+func brokerVersions(s *cluster.Source, brokers []diagnosis.Broker) []wire.NodeVersion {
 	found := make([]wire.NodeVersion, len(brokers))
-	var all sync.WaitGroup
-	for i, b := range brokers {
-		all.Go(func() { found[i] = brokerVersion(ctx, cl, b.NodeID) })
-	}
-	all.Wait()
+	s.Each(len(brokers), func(i int) {
+		b := &brokers[i]
+		found[i] = wire.NodeVersion{NodeID: b.NodeID, Supported: wire.UnknownLevel}
+		if b.Err == nil {
+			found[i] = brokerVersion(
+				context.Background(),
+				diagnosis.Requestor(s, &b.Node, admin.BrokerTimeout),
+				b.NodeID,
+			)
+		}
+	})
 	return found
 }
 
@@ -158,7 +156,7 @@ func printPartitions(
 	total, underReplicated, offline, few := 0, 0, 0, 0
 	unhealthy := ""
 	for i := range topics {
-		name := displayName(topics[i])
+		name := admin.TopicName(topics[i])
 		for j := range topics[i].Partitions {
 			p := &topics[i].Partitions[j]
 			h := details.Health(name, p)

@@ -57,33 +57,3 @@ func printNotBackedUp(w io.Writer, backups []admin.Backup) {
 		fmt.Fprintf(w, "Not backed up: %s\n", strings.Join(slices.Sorted(maps.Keys(names)), ", "))
 	}
 }
-
-// storeProblems returns each kind of problem of the object store once, with the first broker that has it.
-func storeProblems(backups []admin.Backup) (all []problem) {
-	var unusable, damage, failed problem
-	failing := 0
-	for _, b := range slices.Backward(backups) {
-		if b.Status == nil {
-			continue
-		}
-		if reason := b.Status.Failure; reason != "" {
-			unusable = problem{fmt.Sprintf("Broker %d cannot use the object store: %s", b.Broker, reason),
-				"Records stay on the disks until it works: see docs/operate/tiered_storage.md."}
-		}
-		if n := b.Status.DamagedRanges; n > 0 {
-			damage = problem{fmt.Sprintf("The object store has missing or damaged records, in %d ranges", n),
-				"See docs/operate/backup.md. This lists them: odradek backup verify URL"}
-		}
-		for _, p := range slices.Backward(b.Status.Partitions) {
-			if p.HasFailed {
-				failing++
-				failed.text = fmt.Sprintf("Partition %s-%d cannot upload, delete or restore records", p.Topic, p.Index)
-				failed.remedy = fmt.Sprintf("The log of broker %d has the cause.", b.Broker)
-			}
-		}
-	}
-	if failing > 1 {
-		failed.text += fmt.Sprintf(". This applies to %d partitions", failing)
-	}
-	return slices.DeleteFunc([]problem{unusable, damage, failed}, func(p problem) bool { return p.text == "" })
-}

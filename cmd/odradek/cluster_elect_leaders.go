@@ -51,7 +51,7 @@ func (c *electLeadersCmd) selectPartitions(topics []admin.TopicInfo) (selected [
 	skipped, example := 0, ""
 	for _, t := range topics {
 		for _, p := range t.Partitions {
-			partition := admin.PartitionOf(displayName(t), p.Partition)
+			partition := admin.PartitionOf(admin.TopicName(t), p.Partition)
 			switch {
 			case p.LeaderID >= 0:
 			case len(p.OfflineReplicas) > 0 && !c.IgnoreOffline:

@@ -110,8 +110,8 @@ func printVersions(w io.Writer, ofController, ofBrokers []wire.NodeVersion) {
 }
 
 // brokerVersion returns the levels in a broker's response to ApiVersions.
-func brokerVersion(ctx context.Context, cl *kgo.Client, id int32) wire.NodeVersion {
-	resp, err := client.NewAPIVersionsRequest().RequestWith(ctx, cl.Broker(int(id)))
+func brokerVersion(ctx context.Context, broker kmsg.Requestor, id int32) wire.NodeVersion {
+	resp, err := client.NewAPIVersionsRequest().RequestWith(ctx, broker)
 	if err != nil {
 		return wire.NodeVersion{NodeID: id, Supported: wire.UnknownLevel}
 	}

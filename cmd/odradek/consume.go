@@ -123,7 +123,7 @@ func (c *consumeCmd) consumeInShareGroup(ctx context.Context, printer console.Pr
 func (c *consumeCmd) warnOfMissingTopic(ctx context.Context, cl *kgo.Client) {
 	ctx, cancel := context.WithTimeout(ctx, c.RequestTimeout)
 	defer cancel()
-	_, err := cluster.FindTopic(ctx, cl, c.Topic, false)
+	_, err := cluster.FindTopic(ctx, cl, c.Topic, false, cluster.AnyPartition)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) { // the consumer reports other errors
 		fmt.Fprintf(os.Stderr, "Topic %s does not exist: waiting until it is created\n", c.Topic)
 	}
@@ -157,7 +157,7 @@ func (c *consumeCmd) readCommitted() bool { return c.IsolationLevel == "read_com
 func (c *consumeCmd) newPartitionConsumer(ctx context.Context, cl *kgo.Client) (*console.PartitionConsumer, error) {
 	timeoutCtx, cancel := context.WithTimeout(ctx, c.RequestTimeout)
 	defer cancel()
-	topic, err := cluster.FindTopic(timeoutCtx, cl, c.Topic, false)
+	topic, err := cluster.FindTopic(timeoutCtx, cl, c.Topic, false, c.Partition...)
 	if err != nil {
 		return nil, err
 	}

@@ -40,7 +40,7 @@ type letterSelection struct {
 func (s *letterSelection) resolve(ctx context.Context, cl *kgo.Client) (map[int32]console.OffsetRange, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.RequestTimeout)
 	defer cancel()
-	topic, err := cluster.FindTopic(ctx, cl, s.Topic, false)
+	topic, err := cluster.FindTopic(ctx, cl, s.Topic, false, s.Partition...)
 	if err != nil {
 		return nil, err
 	}

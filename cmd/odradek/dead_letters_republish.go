@@ -67,7 +67,7 @@ func (c *deadLettersRepublishCmd) Run() error {
 		return err
 	}
 	defer cl.Close()
-	if _, err := cluster.FindTopic(ctx, cl, c.To, false); err != nil {
+	if _, err := cluster.FindTopic(ctx, cl, c.To, false, cluster.AnyPartition); err != nil {
 		return err
 	}
 	r := republication{

@@ -49,7 +49,7 @@ func (c *produceCmd) Run() error {
 		return err
 	}
 	defer cl.Close()
-	topic, err := cluster.FindTopic(ctx, cl, c.Topic, true)
+	topic, err := cluster.FindTopic(ctx, cl, c.Topic, true, max(c.Partition, cluster.AnyPartition))
 	if err != nil {
 		return err
 	}

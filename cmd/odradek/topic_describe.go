@@ -54,7 +54,7 @@ func (c *topicDescribeCmd) describe(ctx context.Context, cl *kgo.Client) error {
 
 // printTopic prints a topic with its partitions, or only the partitions that the flags select.
 func (c *topicDescribeCmd) printTopic(t admin.TopicInfo, details *admin.TopicDetails, more console.ExtraColumns) error {
-	name := displayName(t)
+	name := admin.TopicName(t)
 	if t.ErrorCode != 0 {
 		return topicError(name, kerr.ErrorForCode(t.ErrorCode), "")
 	}
@@ -83,11 +83,4 @@ func (c *topicDescribeCmd) extraColumns(ends admin.ReplicaLogEnds, t admin.Topic
 		return nil
 	}
 	return lagColumns(ends, *t.Topic)
-}
-
-func displayName(t admin.TopicInfo) string {
-	if t.Topic == nil {
-		return "?"
-	}
-	return *t.Topic
 }

@@ -10,11 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/admin"
+	"odradek/admin/diagnosis"
 	"odradek/cmd/odradek/internal/console"
 )
 
 // loadReassignments adds the reassignments to d, if an incomplete ISR may be due to one. Without an active
-// controller it gives up after quorumTimeout, with a warning. Send other requests first: a broker answers
+// controller it gives up after diagnosis.ControllerTimeout, with a warning. Send other requests first: a broker answers
 // those of a connection in order.
 func loadReassignments(ctx context.Context, cl *kgo.Client, d *admin.TopicDetails, topics []admin.TopicInfo) {
 	hasIncompleteISR := func(t admin.TopicInfo) bool {
@@ -25,7 +26,7 @@ func loadReassignments(ctx context.Context, cl *kgo.Client, d *admin.TopicDetail
 	if !slices.ContainsFunc(topics, hasIncompleteISR) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, quorumTimeout)
+	ctx, cancel := context.WithTimeout(ctx, diagnosis.ControllerTimeout)
 	defer cancel()
 	if err := d.LoadReassignments(ctx, cl); err != nil {
 		fmt.Fprintf(os.Stderr, "list reassignments: %v. Replicas that are being added count as missing\n", err)

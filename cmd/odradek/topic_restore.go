@@ -13,9 +13,9 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
 	"odradek/cmd/odradek/internal/logfiles"
@@ -114,11 +114,11 @@ func partitionsOfDirs(dirs []string) (partitions []int32, _ error) {
 
 // checkTopic returns an error if a partition is missing, or would get its records twice.
 func (c *topicRestoreCmd) checkTopic(ctx context.Context, cl *kgo.Client, partitions []int32) error {
-	topic, err := cluster.FindTopic(ctx, cl, c.Topic, false)
+	topic, err := cluster.FindTopic(ctx, cl, c.Topic, false, partitions...)
 	if err != nil {
 		return fmt.Errorf("%w. Create the topic first, with as many partitions as the deleted one", err)
 	}
-	ends, err := kadm.NewClient(cl).ListEndOffsets(ctx, c.Topic)
+	ends, err := admin.ListOffsets(ctx, cl, admin.LogEnd, admin.PartitionsOf(c.Topic, partitions))
 	if err = errors.Join(err, ends.Error()); err != nil {
 		return fmt.Errorf("list the offsets of %s: %w", c.Topic, err)
 	}

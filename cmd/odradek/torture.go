@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"odradek/cmd/odradek/internal/cluster"
 	"odradek/cmd/odradek/internal/console"
@@ -160,7 +161,7 @@ func runTorture(ctx context.Context, to cluster.Flags, c torture.Config, f tortu
 	if err != nil {
 		return nil, err
 	}
-	c.Client = cl.Opts()
+	c.Client = append(cl.Opts(), kgo.SeedBrokers(to.Addrs()...)) // a fault may hit the server that has responded
 	cl.Close()
 	return torture.Run(ctx, c, f)
 }

@@ -124,7 +124,7 @@ func (r nodeRequestor) Request(ctx context.Context, req kmsg.Request) (kmsg.Resp
 		return nil, cmp.Or(err, java.Errorf(kerr.RequestTimedOut, "Node %d is not in service.", r.id))
 	}
 	if r.admin.controller == nil {
-		return send(ctx, r.admin.Brokers.Broker(int(r.id)), req)
+		return send(ctx, admin.Broker(r.admin.Brokers, r.id), req)
 	}
 	to, err := r.admin.dialNode(nodes[i])
 	if err != nil {

@@ -99,7 +99,7 @@ func (r *subscriber) connect(ctx context.Context) (err error) {
 	_, err = r.config.awaitBootstrap(ctx, r.kafka)
 	r.isConnected = err == nil
 	if r.isConnected && r.subscription.Topic != "" {
-		_, err := cluster.FindTopic(ctx, r.kafka, r.subscription.Topic, false)
+		_, err := cluster.FindTopic(ctx, r.kafka, r.subscription.Topic, false, cluster.AnyPartition)
 		if errors.Is(err, kerr.UnknownTopicOrPartition) {
 			r.config.warnOfMissing(r.subscription.Topic)
 		}

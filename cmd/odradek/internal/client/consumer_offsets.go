@@ -74,7 +74,11 @@ func (r *Consumer) findFirstPositions(ctx context.Context, starts startOffsets) 
 	query := admin.OffsetQuery{
 		Timestamp: timestamp, ReadCommitted: strings.EqualFold(r.config.text("isolation.level", ""), "read_committed"),
 	}
-	found, _ := query.List(ctx, r.kafka, slices.Collect(maps.Keys(starts))...)
+	var partitions []admin.Partition
+	for topic, offsets := range starts {
+		partitions = append(partitions, admin.PartitionsOf(topic, slices.Collect(maps.Keys(offsets)))...)
+	}
+	found, _ := query.List(ctx, r.kafka, partitions)
 	found.Each(func(o kadm.ListedOffset) {
 		p := admin.PartitionOf(o.Topic, o.Partition)
 		if _, isKnown := r.positions[p]; !isKnown && o.Err == nil && starts[p.Topic][p.Index].EpochOffset().Offset < 0 {

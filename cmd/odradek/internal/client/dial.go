@@ -65,15 +65,14 @@ func (c *Config) newBootstrapClient(opts ...kgo.Opt) (*kgo.Client, error) {
 }
 
 // awaitBootstrap returns the first bootstrap server that responds before ctx is done.
-func (c *Config) awaitBootstrap(ctx context.Context, cl *kgo.Client) (_ *kgo.Broker, err error) {
+func (c *Config) awaitBootstrap(ctx context.Context, cl *kgo.Client) (*kgo.Broker, error) {
 	for {
-		for _, seed := range cl.SeedBrokers() {
-			if _, err = seed.Request(ctx, NewAPIVersionsRequest()); err == nil {
-				return seed, nil
-			}
-			if refused := authenticationError(err); refused != nil {
-				return nil, refused
-			}
+		seed, err := firstToRespond(ctx, cl.SeedBrokers())
+		if err == nil {
+			return seed, nil
+		}
+		if refused := authenticationError(err); refused != nil {
+			return nil, refused
 		}
 		if c.NoWait {
 			return nil, err
@@ -82,6 +81,30 @@ func (c *Config) awaitBootstrap(ctx context.Context, cl *kgo.Client) (_ *kgo.Bro
 			return nil, java.Convert(err)
 		}
 	}
+}
+
+// firstToRespond sends a request to all seeds at once, so that a silent one does not delay the others. It returns at
+// the first response or failed login, and otherwise with the last error.
+func firstToRespond(ctx context.Context, seeds []*kgo.Broker) (*kgo.Broker, error) {
+	type result struct {
+		seed *kgo.Broker
+		err  error
+	}
+	results := make(chan result, len(seeds))
+	for _, seed := range seeds {
+		go func() {
+			_, err := seed.Request(ctx, NewAPIVersionsRequest())
+			results <- result{seed, err}
+		}()
+	}
+	var last result
+	for range seeds {
+		last = <-results
+		if last.err == nil || authenticationError(last.err) != nil {
+			break
+		}
+	}
+	return last.seed, last.err
 }
 
 // authenticationError returns the exception for a failed login or TLS handshake, and nil for errors
@@ -118,7 +141,7 @@ func Retry(ctx context.Context, transient error, attempt func() error) error {
 	}
 }
 
-// Await repeats an operation while its coordinator or controller is starting or moving, for at
+// Await repeats an operation while its coordinator or controller is starting, moving or unreachable, for at
 // most default.api.timeout.ms.
 func Await[T any](a *Admin, operation func(context.Context) (T, error)) (T, error) {
 	transient := []error{
@@ -127,8 +150,8 @@ func Await[T any](a *Admin, operation func(context.Context) (T, error)) (T, erro
 	}
 	for ctx := a.Context(); ; {
 		result, err := operation(ctx)
-		if !slices.ContainsFunc(transient, func(code error) bool { return errors.Is(err, code) }) ||
-			admin.Sleep(ctx, retryInterval) != nil {
+		isTransient := slices.ContainsFunc(transient, func(code error) bool { return errors.Is(err, code) })
+		if (!isTransient && !admin.IsUnreachable(err)) || admin.Sleep(ctx, retryInterval) != nil {
 			return result, err
 		}
 	}

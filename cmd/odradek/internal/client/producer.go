@@ -110,8 +110,8 @@ func (p *Producer) awaitTopic(ctx context.Context) error {
 }
 
 func (p *Producer) findTopic(ctx context.Context) error {
-	switch _, err := cluster.FindTopic(ctx, p.Client, p.topic, true); {
-	case errors.Is(err, kerr.LeaderNotAvailable): // other partitions may have one
+	switch _, err := cluster.FindTopic(ctx, p.Client, p.topic, true, cluster.AnyPartition); {
+	case errors.Is(err, kerr.LeaderNotAvailable): // the records wait for one
 		return nil
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
 		p.config.warnOfMissing(p.topic)

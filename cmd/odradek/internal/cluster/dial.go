@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,7 @@ const (
 	retryBackoff   = 20 * time.Millisecond
 	metadataMinAge = 10 * time.Millisecond // time between two metadata requests; the least that kgo allows
 	defaultPort    = "9092"
+	clientID       = "odradek-cli"
 )
 
 // RequestContext returns a context with the request timeout.
@@ -43,28 +45,33 @@ func (f Flags) WithClient(do func(context.Context, *kgo.Client) error) error {
 	return do(ctx, cl)
 }
 
-// Dial returns a client if one of the bootstrap servers accepts a connection. Otherwise the error
+// Dial returns a client whose seed is the first bootstrap server that responds. If none does, the error
 // names the reason for each of them.
 func (f Flags) Dial(ctx context.Context, opts ...kgo.Opt) (*kgo.Client, error) {
 	secure, err := f.Security()
 	if err != nil {
 		return nil, err
 	}
-	addrs, err := f.bootstrapAddrs(ctx, secure)
+	d := newDialer(secure, max(f.RequestTimeout, probeTimeout))
+	addr, err := f.findServer(ctx, d, secure)
 	if err != nil {
 		return nil, err
 	}
 	// The default number of retries is used up while a coordinator loads its log.
 	retries := []kgo.Opt{kgo.RetryTimeout(f.RequestTimeout), kgo.RequestRetries(int(f.RequestTimeout / retryBackoff))}
-	return NewClient(addrs, secure, append(retries, opts...)...)
+	return newClient([]string{addr}, d, secure, append(retries, opts...))
 }
 
 // NewClient returns a client that has not connected yet. opts replace the defaults.
 func NewClient(addrs []string, secure security.Client, opts ...kgo.Opt) (*kgo.Client, error) {
+	return newClient(addrs, newDialer(secure, probeTimeout), secure, opts)
+}
+
+func newClient(addrs []string, d *dialer, secure security.Client, opts []kgo.Opt) (*kgo.Client, error) {
 	all := append([]kgo.Opt{
 		kgo.SeedBrokers(addrs...),
-		kgo.ClientID("odradek-cli"),
-		kgo.DialTimeout(dialTimeout),
+		kgo.ClientID(clientID),
+		kgo.Dialer(d.dial),
 		kgo.RetryBackoffFn(func(int) time.Duration { return retryBackoff }),
 		kgo.MetadataMinAge(metadataMinAge),
 		kgo.DisableClientMetrics(),
@@ -76,31 +83,34 @@ func NewClient(addrs []string, secure security.Client, opts ...kgo.Opt) (*kgo.Cl
 	return cl, nil
 }
 
-// bootstrapAddrs returns the addresses of all bootstrap servers if one of them accepts a
-// connection.
-func (f Flags) bootstrapAddrs(ctx context.Context, secure security.Client) ([]string, error) {
-	if len(f.BootstrapServer) == 0 {
-		return nil, errors.New("--bootstrap-server is empty: give HOST:PORT")
-	}
-	var failed []error
-	var addrs []string
-	reached := false
+// Addrs returns the addresses of all bootstrap servers.
+func (f Flags) Addrs() (addrs []string) {
 	for _, s := range f.BootstrapServer {
-		addr := withDefaultPort(s)
-		addrs = append(addrs, addr)
-		if reached {
-			continue
-		}
-		if err := tryConnect(ctx, secure, addr); err != nil {
-			failed = append(failed, err)
-			continue
-		}
-		reached = true
+		addrs = append(addrs, withDefaultPort(s))
 	}
-	if !reached {
-		return nil, fmt.Errorf("no bootstrap server is reachable: %w", errors.Join(failed...))
+	return addrs
+}
+
+// findServer returns the address of the first bootstrap server that responds. It also tries the login there, whose
+// errors franz-go explains less well.
+func (f Flags) findServer(ctx context.Context, d *dialer, secure security.Client) (string, error) {
+	addrs := f.Addrs()
+	if len(addrs) == 0 {
+		return "", errors.New("--bootstrap-server is empty: give HOST:PORT")
 	}
-	return addrs, nil
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(f.RequestTimeout, probeTimeout))
+	defer cancel()
+	addr, failed := d.firstToRespond(ctx, addrs)
+	if addr == "" {
+		return "", fmt.Errorf("no bootstrap server is reachable: %w", errors.Join(failed...))
+	}
+	if secure.SASL == nil {
+		return addr, nil
+	}
+	if err := tryConnect(ctx, secure, addr); err != nil {
+		return "", fmt.Errorf("no bootstrap server is reachable: %w", err)
+	}
+	return addr, nil
 }
 
 func withDefaultPort(s string) string {

@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/internal/ports"
-	"odradek/node/host/security"
 )
 
 func TestDialFailsAtOnceWithoutAListener(t *testing.T) {
@@ -24,16 +23,15 @@ func TestDialFailsAtOnceWithoutAListener(t *testing.T) {
 	}
 }
 
-func TestOneBrokerThatListensIsEnough(t *testing.T) {
+func TestASilentBootstrapServerIsNamed(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	addrs, err := Flags{BootstrapServer: []string{freeAddr(t), l.Addr().String()}}.bootstrapAddrs(t.Context(),
-		security.Client{})
-	if err != nil || len(addrs) != 2 {
-		t.Errorf("%v, %v", addrs, err)
+	_, err = Flags{BootstrapServer: []string{l.Addr().String()}, RequestTimeout: time.Millisecond}.Dial(t.Context())
+	if err == nil || !strings.Contains(err.Error(), l.Addr().String()+": no response") {
+		t.Errorf("the error is %v", err)
 	}
 }
 

@@ -1,9 +1,7 @@
 package cluster
 
 import (
-	"context"
 	"fmt"
-	"net"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -24,11 +22,6 @@ func (f Flags) Security() (c security.Client, err error) {
 
 // securityOptions leaves the login to franz-go, which repeats it before a session expires.
 func securityOptions(c security.Client) (opts []kgo.Opt) {
-	if c.TLS != nil {
-		opts = append(opts, kgo.Dialer(func(ctx context.Context, _, addr string) (net.Conn, error) {
-			return security.Client{TLS: c.TLS}.Dial(ctx, addr, dialTimeout)
-		}))
-	}
 	if c.SASL != nil {
 		opts = append(opts, kgo.SASL(c.SASL.Mechanism))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/cluster"
 )
 
@@ -80,7 +81,9 @@ func (m *GroupConsumer) poll(ctx context.Context, w io.Writer, before int) (n in
 		n++
 	}
 	for _, e := range fetched.Errors() {
-		err = errors.Join(err, fmt.Errorf("%s-%d: %w", e.Topic, e.Partition, e.Err))
+		if !admin.IsUnreachable(e.Err) { // the client tries again, and other brokers take over
+			err = errors.Join(err, fmt.Errorf("%s-%d: %w", e.Topic, e.Partition, e.Err))
+		}
 	}
 	return n, err
 }

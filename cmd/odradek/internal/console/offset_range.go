@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"odradek/admin"
 )
 
 // OffsetRange is the range of offsets to consume from a partition.
@@ -24,54 +26,68 @@ type StartPosition string
 func ResolveRanges(
 	ctx context.Context, cl *kgo.Client, topic string, partitions []int32, from StartPosition, committed bool,
 ) (map[int32]OffsetRange, error) {
-	adm := kadm.NewClient(cl)
-	starts, err := adm.ListStartOffsets(ctx, topic)
+	list := func(timestamp int64) (map[int32]int64, error) {
+		return listOffsets(
+			ctx,
+			cl,
+			admin.OffsetQuery{Timestamp: timestamp, ReadCommitted: committed},
+			topic,
+			partitions,
+		)
+	}
+	starts, err := list(admin.LogStart)
 	if err != nil {
-		return nil, fmt.Errorf("offsets of %s: %w", topic, err)
+		return nil, err
 	}
-	list := adm.ListEndOffsets
-	if committed {
-		list = adm.ListCommittedOffsets
-	}
-	ends, err := list(ctx, topic)
+	ends, err := list(admin.LogEnd)
 	if err != nil {
-		return nil, fmt.Errorf("offsets of %s: %w", topic, err)
+		return nil, err
 	}
-	at, err := from.resolve(ctx, adm, topic)
+	at, err := from.resolve(list)
 	if err != nil {
 		return nil, err
 	}
 	ranges := map[int32]OffsetRange{}
 	for _, p := range partitions {
-		start, end := starts[topic][p], ends[topic][p]
-		if err := firstError(start.Err, end.Err); err != nil {
-			return nil, fmt.Errorf("offsets of %s-%d: %w", topic, p, err)
-		}
-		ranges[p] = OffsetRange{at(p, start.Offset, end.Offset), end.Offset}
+		ranges[p] = OffsetRange{at(p, starts[p], ends[p]), ends[p]}
 	}
 	return ranges, nil
 }
 
-func firstError(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
+// offsetLister returns the offset for a timestamp of ListOffsets, by partition.
+type offsetLister func(timestamp int64) (map[int32]int64, error)
+
+// listOffsets returns the offsets of some partitions of a topic. It is an error if one is not known.
+func listOffsets(
+	ctx context.Context, cl *kgo.Client, q admin.OffsetQuery, topic string, partitions []int32,
+) (map[int32]int64, error) {
+	found, err := q.List(ctx, cl, admin.PartitionsOf(topic, partitions))
+	if err != nil {
+		return nil, fmt.Errorf("offsets of %s: %w", topic, err)
 	}
-	return nil
+	offsets := map[int32]int64{}
+	for _, p := range partitions {
+		o, exists := found.Lookup(topic, p)
+		if !exists {
+			o.Err = kerr.UnknownTopicOrPartition
+		}
+		if o.Err != nil {
+			return nil, fmt.Errorf("offsets of %s-%d: %w", topic, p, o.Err)
+		}
+		offsets[p] = o.Offset
+	}
+	return offsets, nil
 }
 
 // resolve returns a function that determines the first offset from a partition's start and end.
-func (w StartPosition) resolve(
-	ctx context.Context, adm *kadm.Client, topic string,
-) (func(p int32, start, end int64) int64, error) {
+func (w StartPosition) resolve(list offsetLister) (func(p int32, start, end int64) int64, error) {
 	switch {
 	case w == "earliest" || w == "beginning":
 		return func(_ int32, start, _ int64) int64 { return start }, nil
 	case w == "latest" || w == "end" || w == "":
 		return func(_ int32, _, end int64) int64 { return end }, nil
 	case w[0] == '@':
-		return w.resolveTime(ctx, adm, topic)
+		return w.resolveTime(list)
 	}
 	n, err := strconv.ParseInt(string(w), 10, 64)
 	if err != nil {
@@ -85,20 +101,18 @@ func (w StartPosition) resolve(
 
 // resolveTime is resolve for "@milliseconds". Its function returns the end of a partition without a
 // record at or after that time.
-func (w StartPosition) resolveTime(
-	ctx context.Context, adm *kadm.Client, topic string,
-) (func(int32, int64, int64) int64, error) {
+func (w StartPosition) resolveTime(list offsetLister) (func(int32, int64, int64) int64, error) {
 	ms, err := strconv.ParseInt(string(w[1:]), 10, 64)
 	if err != nil {
 		return nil, fmt.Errorf("invalid time %q: must be @milliseconds", w)
 	}
-	found, err := adm.ListOffsetsAfterMilli(ctx, ms, topic)
+	found, err := list(ms)
 	if err != nil {
-		return nil, fmt.Errorf("offsets of %s at %d: %w", topic, ms, err)
+		return nil, err
 	}
 	return func(p int32, _, end int64) int64 {
-		if o, ok := found[topic][p]; ok && o.Err == nil && o.Offset >= 0 {
-			return o.Offset
+		if found[p] >= 0 {
+			return found[p]
 		}
 		return end
 	}, nil

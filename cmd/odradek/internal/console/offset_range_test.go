@@ -7,7 +7,7 @@ func TestAnOffsetMayBeSaidInManyWays(t *testing.T) {
 		"earliest": 10, "beginning": 10, "latest": 50, "end": 50, "": 50,
 		"0": 0, "17": 17, "99": 99, "-5": 45, "-99": 10,
 	} {
-		at, err := text.resolve(t.Context(), nil, "t")
+		at, err := text.resolve(nil)
 		if err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
@@ -16,7 +16,7 @@ func TestAnOffsetMayBeSaidInManyWays(t *testing.T) {
 		}
 	}
 	for _, text := range []StartPosition{"soon", "1.5", "@noon"} {
-		if _, err := text.resolve(t.Context(), nil, "t"); err == nil {
+		if _, err := text.resolve(nil); err == nil {
 			t.Errorf("%q is an offset", text)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"odradek/admin"
 	"odradek/cmd/odradek/internal/cluster"
 )
 
@@ -62,6 +63,9 @@ func (m *ShareConsumer) poll(ctx context.Context, cl *kgo.Client, limit int) ([]
 	fetched := cl.PollRecords(ctx, limit)
 	if ctx.Err() == context.DeadlineExceeded && fetched.NumRecords() == 0 {
 		return nil, context.Cause(ctx)
+	}
+	if admin.IsUnreachable(fetched.Err()) { // the client tries again, and other brokers take over
+		return fetched.Records(), nil
 	}
 	return fetched.Records(), fetched.Err()
 }

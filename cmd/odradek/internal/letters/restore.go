@@ -97,7 +97,7 @@ func (r *Restorer) fetch(ctx context.Context, p Position) ([]*kgo.Record, error)
 }
 
 func (r *Restorer) fetchOnce(ctx context.Context, p Position) (*kmsg.FetchResponseTopicPartition, error) {
-	topic, err := cluster.FindTopic(ctx, r.Client, p.Topic, false)
+	topic, err := cluster.FindTopic(ctx, r.Client, p.Topic, false, p.Partition)
 	if err != nil {
 		return nil, err
 	}

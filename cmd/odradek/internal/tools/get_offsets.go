@@ -44,7 +44,7 @@ func getOffsets(c *call) error {
 	); err != nil {
 		return err
 	}
-	all, err := admin.ListOffsets(c.admin.Context(), c.admin.Brokers, timestamp, admin.TopicsOf(partitions)...)
+	all, err := admin.ListOffsets(c.admin.Context(), c.admin.Brokers, timestamp, partitions)
 	for _, p := range partitions {
 		if o, ok := all.Lookup(p.Topic, p.Index); !ok || o.Err != nil {
 			c.notef("Skip getting offsets for topic-partition %s due to error: %v",
