@@ -72,7 +72,7 @@ func (r *run) play(k campaign.Params) error {
 	}
 	r.checkReplicas()
 	if !r.params.Workload.Tiered.Restores || r.w.Violation() != nil || r.w.Crash() != nil {
-		return r.clients.CheckProgress(r.params.Outage)
+		return inOrder(func() error { return r.clients.CheckProgress(r.params.Outage) }, r.checkDiagnosis)
 	}
 	return r.clients.CheckRestore(func(destroyed func()) (*meta.Image, error) {
 		return campaign.Restore(r.operator, r.params, destroyed)
@@ -181,6 +181,14 @@ func (r *run) checkLatency() error {
 		return nil
 	}
 	return r.clients.CheckLatency()
+}
+
+// checkDiagnosis checks that the cluster reports the outage of the run, and no other failure.
+func (r *run) checkDiagnosis() error {
+	if r.params.Small || r.w.Inspector == nil { // it has no quiet phase, or no real nodes
+		return nil
+	}
+	return r.clients.CheckDiagnosis(r.params.Outage)
 }
 
 // checkReplicas lets the Inspector check all replicas. If files were damaged under a running

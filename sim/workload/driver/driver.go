@@ -93,6 +93,9 @@ func (d *Driver) WaitStable(metadataVersion func() int64) error {
 	return health.NewCheck(d.env).WaitStable(metadataVersion)
 }
 
+// CheckDiagnosis checks what "odradek cluster describe" says after CheckProgress. See health.CheckDiagnosis.
+func (d *Driver) CheckDiagnosis(o workload.Outage) error { return health.CheckDiagnosis(d.env, o) }
+
 // Close ends the clients that wait. It is called at the end of a run.
 func (d *Driver) Close() { d.env.StopScripts() }
 
