@@ -32,8 +32,6 @@ func (c *Coordinator) joinGroup(from requester, req *kmsg.JoinGroupRequest) {
 		g.join(from, req)
 	case req.MemberID != "":
 		c.replyJoinError(from, req, req.MemberID, kerr.UnknownMemberID)
-	case g != nil && !c.tombstoneGroup(req.Group):
-		c.replyJoinError(from, req, req.MemberID, kerr.UnknownServerError)
 	default:
 		c.createClassicGroup(from, req)
 	}
@@ -54,14 +52,21 @@ func withUniqueProtocols(req *kmsg.JoinGroupRequest) *kmsg.JoinGroupRequest {
 }
 
 // createClassicGroup creates a classic group for its first member and writes an empty
-// GroupMetadata record.
+// GroupMetadata record. It replaces an empty consumer group in the same batch, or not at all.
 func (c *Coordinator) createClassicGroup(from requester, req *kmsg.JoinGroupRequest) {
 	g := newClassicGroup(c, req.Group)
 	g.stateSince = c.now.Wall
 	r := g.record()
-	if !c.fitsBatch([]Record{r}) {
+	var tombstones []Record
+	if old := c.groups[req.Group]; old != nil {
+		tombstones = old.tombstones()
+	}
+	if !c.fitsBatch(append(tombstones, r)) {
 		c.replyJoinError(from, req, "", kerr.UnknownServerError)
 		return
+	}
+	for _, tombstone := range tombstones {
+		c.write(tombstone)
 	}
 	c.groups[req.Group] = g
 	c.write(r)

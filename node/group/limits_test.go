@@ -151,6 +151,25 @@ func TestClassicMemberWithATooLargeSubscriptionGetsTheErrorOfATooLargeRecord(t *
 	}
 }
 
+// Otherwise the offsets would have no group, and would never expire.
+func TestAnEmptyConsumerGroupStaysIfItsClassicSuccessorFitsIntoNoBatch(t *testing.T) {
+	h := newHarness(t)
+	h.createTopic("t", 1)
+	h.send(commitOf(testGroup, 0))
+	h.send(consumerJoinOf(testGroup, "a"))
+	h.consumerHeartbeat("a", leaveEpoch, nil)
+	h.config.MaxBatchBytes = -int(coordinator.NewRoom(0))
+	for _, r := range h.c.groups[testGroup].tombstones() {
+		h.config.MaxBatchBytes += r.Size()
+	}
+	if code := h.joinAndWait(staticJoinOf("b")).ErrorCode; code != kerr.UnknownServerError.Code {
+		t.Errorf("the error is %v, want UNKNOWN_SERVER_ERROR", kerr.ErrorForCode(code))
+	}
+	if h.c.groups[testGroup] == nil {
+		t.Error("the group was deleted")
+	}
+}
+
 func TestTooLargeTombstoneDoesNotStopTheExpiry(t *testing.T) {
 	h := newHarness(t)
 	h.createTopic("t", 1)
