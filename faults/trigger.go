@@ -18,10 +18,12 @@ const (
 	ChangeTopic             // a topic is deleted and created again
 	ChangeController        // the node is cut off from the others, which elect another controller if they must
 	ChangeFollower          // a broker restarts: one that is missing in an ISR of the node, or else the node itself
+	ChangeDirectory         // the log directory of the operation fails
+	ChangeRecords           // the committed records of a partition are deleted
 	changes
 )
 
-var changeNames = [changes]string{"alone", "leaders", "topic", "controller", "follower"}
+var changeNames = [changes]string{"alone", "leaders", "topic", "controller", "follower", "directory", "records"}
 
 func (c Change) String() string { return changeNames[c] }
 

@@ -20,6 +20,7 @@ import (
 const (
 	restartTimeout = 30 * time.Second // until all nodes have stopped, or started
 	repairTimeout  = 30 * time.Second // until scrubs have found all damage and it is repaired
+	finishTimeout  = 70 * time.Second // until the work has ended that nodes had when the faults ended
 )
 
 // run is the state of one run.
@@ -52,6 +53,7 @@ func (r *run) play(k campaign.Params) error {
 	}
 	r.annotate(checker.Heal, "")
 	r.w.Heal()
+	r.w.NoteUnfinished()
 	if r.params.Campaign.ExceedsGuarantees() {
 		r.clients.ElectUnclean()
 	}
@@ -60,6 +62,7 @@ func (r *run) play(k campaign.Params) error {
 	if err != nil {
 		return fmt.Errorf("after the faults ended, %w", err)
 	}
+	r.w.CheckFinished(finishTimeout)
 	r.lengthenFetchWait()
 	if !r.restartNodes(r.budget.RestartableNodes()) {
 		return errors.New("not all nodes stopped and started again")

@@ -34,6 +34,7 @@ type coordinators struct {
 	running      map[meta.PartitionKey]*partitionCoordinator
 	leaderClient *coordinator.LeaderClient // for messages to the leaders of partitions
 	lastRequest  uint64                    // number of the last request to a coordinator
+	observer     CoordinatorObserver       // nil: there is none
 }
 
 func newCoordinators(
@@ -121,6 +122,9 @@ func (cs *coordinators) start(kind *coordinatorKind, r *replicas.Replica) {
 		c.Owners = coordinator.NewOwners(state, cs.replicas.Limits, kind.limit, func() int { return maxBatchBytes(r) })
 	}
 	cs.running[r.Key()] = c
+	if cs.observer != nil {
+		cs.observer(r, c.Runtime, c.newSpareState)
+	}
 	c.Load()
 }
 

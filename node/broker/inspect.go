@@ -1,7 +1,9 @@
 package broker
 
 import (
+	"odradek/node/coordinator"
 	"odradek/node/env"
+	"odradek/node/group"
 	"odradek/node/meta"
 	"odradek/node/replicas"
 )
@@ -36,4 +38,18 @@ func (s *shard) CoordinatorStarts(topic string) int {
 		}
 	}
 	return 0
+}
+
+// CoordinatorObserver is called for each coordinator before its load. newState returns another empty state.
+type CoordinatorObserver = func(r *replicas.Replica, c *coordinator.Runtime, newState func() coordinator.StateMachine)
+
+// ObserveCoordinators is called by the simulator after the first step.
+func (s *shard) ObserveCoordinators(o CoordinatorObserver) { s.coordinators.observer = o }
+
+// newSpareState is NewState without drawing from the random numbers of the shard.
+func (c *partitionCoordinator) newSpareState() coordinator.StateMachine {
+	if g, isOfGroups := c.kind.service.(*groupService); isOfGroups {
+		return &groupMachine{g, c.replica, group.New(&g.config, groupTopics{g.image}, nil)}
+	}
+	return c.NewState()
 }

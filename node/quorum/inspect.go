@@ -1,6 +1,7 @@
 package quorum
 
 import (
+	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
@@ -42,6 +43,9 @@ type Progress struct {
 	ticks               int
 }
 
+// Ticks returns how often the clock of a voter has ticked.
+func (p Progress) Ticks() int { return p.ticks }
+
 // Progress returns how far the log has got.
 func (v View) Progress() Progress {
 	l := v.applied.log
@@ -66,6 +70,13 @@ func (v View) Checkpoint() (Position, []Voter) {
 func (v View) Entry(index uint64) (record.Batch, []Voter) {
 	e := v.applied.log.entries.at(index)
 	return e.batch, e.voters
+}
+
+// IsLeading reports whether raft runs, and is the leader.
+func (v View) IsLeading() bool {
+	q := v.voter
+	return q != nil && q.rawNode != nil && q.tasks.failed == nil && !q.Outdated() &&
+		q.rawNode.BasicStatus().RaftState == raft.StateLeader
 }
 
 // Vote returns the term that raft has, and the node for which it has voted in it, or -1. ok is false unless raft runs.

@@ -163,6 +163,11 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 		plan = append(plan, drawAcksAndStalls(env.RandStream(seed, 0, "acknowledgements and stalls"), k)...)
 		plan = append(plan, drawShareFaults(env.RandStream(seed, 0, "faults of share groups"), k)...)
 	}
+	if k.Faults && k.Campaign == Default && k.Losses.HealthyNode == 0 {
+		rng := env.RandStream(seed, 0, "interruptions")
+		plan = append(plan, cutOffWrongClocks(rng, k, plan)...)
+		plan = append(plan, drawInterruptions(rng, k)...)
+	}
 	if k.Faults && k.Workload.Unclean.IsUsed && k.Conditions().KeepsStorage() {
 		plan = append(plan, drawUncleanElections(env.RandStream(seed, 0, "unclean elections"), k)...)
 	}

@@ -3,10 +3,12 @@ package invariant
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 
 	"odradek/models/replication"
 	"odradek/node/env"
 	"odradek/node/meta"
+	"odradek/node/record"
 	"odradek/sim/campaign"
 	"odradek/sim/exemption"
 	"odradek/sim/world"
@@ -52,7 +54,11 @@ type Checker struct {
 
 	decidedEnd int64 // offset after the metadata that the models of replication have
 	skippedEnd int64 // these models may lack decisions before this offset, because a snapshot had them first
-	brokenRule error // the first violation in one of these models
+	brokenRule error // the first violation in one of these models, or of a coordinator
+
+	compressor   *record.Compressor
+	storedFields map[reflect.Type][]int // see comparison
+	unfinished   []work                 // since NoteUnfinished
 }
 
 // topicExists reports whether the partition's topic has not been deleted.
@@ -74,6 +80,9 @@ type processView struct {
 	derivedDue map[partitionKey]int64 // end offsets from which on checkDerived is due
 	shards     []*shardView
 	isObserved bool // its machine 0 reports to the models of replication
+
+	controller controllerInventory // nil: it has made no step
+	steps      int                 // of all its machines
 }
 
 func newProcessView() processView {
@@ -114,6 +123,8 @@ func newChecker(w *world.World, lossy bool) *Checker {
 		storageMayBeLost: lossy,
 		coverage:         map[string]int{},
 		journals:         map[nodeDir][]journalFile{},
+		compressor:       record.NewCompressor(),
+		storedFields:     map[reflect.Type][]int{},
 		checksums:        map[int64]uint32{},
 		store:            storeView{seen: map[string][]meta.RemoteObject{}},
 	}
@@ -139,6 +150,7 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 	case interface{ Image() *meta.Image }:
 		if !s.isObserved {
 			s.isObserved = true
+			s.controller, _ = m.(controllerInventory)
 			x.observeReplication(n, m)
 		}
 		if im := m.Image(); im.Version() != s.version {
@@ -157,6 +169,9 @@ func (x *Checker) Stepped(n *world.Node, m env.Machine) error {
 	case replicaShard:
 		l := x.shardView(n, m)
 		err = cmp.Or(x.checkTime(n, m), l.checkReplicas(), l.checkCoordinators())
+	}
+	if err == nil && s.isInventoryDue() {
+		err = x.takeInventory(n).err
 	}
 	x.steps++
 	if err == nil && x.steps%compareInterval == 0 {

@@ -21,6 +21,9 @@ const coordinatorInterval = 32
 // checkCoordinators checks that a shard coordinates only partitions that it leads, and with a state that it has loaded
 // in the present leader epoch. It follows checkReplicas.
 func (l *shardView) checkCoordinators() error {
+	if err := l.checkCoordinatorStates(); err != nil {
+		return err
+	}
 	if shard, hasCoordinators := l.shard.(coordinatorShard); hasCoordinators && l.steps%coordinatorInterval == 0 {
 		return l.checkLeadership(shard)
 	}

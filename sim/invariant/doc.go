@@ -22,6 +22,8 @@
 //	written files ------> the previous binary can read them, until the upgrade is finalized (upgrade.go)
 //	metadata logs ------> each step is an action of models.Quorum (quorum_steps.go)
 //	committed batches --> each of a transaction is an action of models.Transactions (transaction_steps.go)
+//	coordinators -------> their steps and records keep rules, and a reload gives their state (coordinator_steps.go)
+//	inventories --------> accounts equal a recount; work that has begun ends after the faults (inventory.go)
 //
 // Checker is the main type; it implements world.Inspector. checker.go shows how it is called,
 // metadata.go, replica.go and disk.go contain the checks in the order of the picture.

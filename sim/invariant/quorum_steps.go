@@ -54,7 +54,7 @@ func (s *quorumSteps) processOf(n *world.Node, c *controller.Controller) *quorum
 		s.processes = append(s.processes, nil)
 	}
 	if s.processes[n.Index()] == nil {
-		s.processes[n.Index()] = &quorumProcess{quorumSteps: s, node: n, controller: c}
+		s.processes[n.Index()] = &quorumProcess{quorumSteps: s, node: n, controller: c, heardAt: map[int32]int{}}
 		c.MetadataLog().SetMonitor(s.processes[n.Index()])
 		if n.MetadataLosses() > s.losses[n] {
 			s.losses[n] = n.MetadataLosses()
@@ -89,6 +89,7 @@ type quorumProcess struct {
 	view       quorum.View // zero: the log is not open
 	progress   quorum.Progress
 	replica    *models.QuorumReplica
+	heardAt    map[int32]int // the tick of the last message, by node id
 }
 
 // stepped checks a step of machine 0.
@@ -100,6 +101,10 @@ func (p *quorumProcess) stepped() {
 	}
 	if !hasChanged || p.replica == nil || p.err != nil {
 		return
+	}
+	p.note(p.checkVersion())
+	if isActive {
+		p.note(p.checkMajority())
 	}
 	term, votedFor, isVoting := p.view.Vote()
 	if isVoting {
@@ -134,6 +139,7 @@ func (p *quorumProcess) update() (hasChanged bool) {
 func (p *quorumProcess) open() error {
 	now := p.view.Progress()
 	p.progress = now
+	clear(p.heardAt)
 	disk := &quorumDisk{node: p.node, dir: p.view.Dir(), w: p.w}
 	p.replica = p.model.Open(modelVoter(p.view.Self()), p.view.IsVoter(), disk)
 	p.replica.SetGeneration(now.Generation)
@@ -227,6 +233,7 @@ func (p *quorumProcess) Met(m metalog.Meeting) {
 	if p.replica == nil || p.err != nil {
 		return
 	}
+	p.heardAt[m.Node] = p.progress.Ticks()
 	own, other := m.Own.Origin, m.Position.Origin
 	p.note(p.replica.Meet(models.QuorumMeeting{
 		Position: modelPosition(m.Position), Generation: m.Position.Generation,

@@ -60,6 +60,8 @@ type shardView struct {
 	err     error
 	buffer  replicas.State
 	check   func() // the method checkBuffer, stored to avoid an allocation per step
+
+	coordinators []*coordinatorSteps // that have not ended
 }
 
 // seenReplica is the state of a replica after a step of its shard.
@@ -79,6 +81,7 @@ func (x *Checker) shardView(n *world.Node, m replicaShard) *shardView {
 	l := &shardView{checker: x, node: n, process: s, shard: m, views: map[partitionKey]*seenReplica{}}
 	l.check = l.checkBuffer
 	x.observeReplication(n, m)
+	l.observeCoordinators()
 	s.shards = append(s.shards, l)
 	return l
 }

@@ -129,6 +129,14 @@ func (o shardObserver) AddsReplica(key meta.PartitionKey, p *partition.Partition
 		p.SetObserver(&replicaObserver{
 			node: o.node, partition: p, model: m, replica: m.NewReplica(id(o.node)),
 			onWrite: o.checker.transactions.monitor(partitionKey{key.Topic, key.Index}),
+			starts:  map[int32]int64{},
+			onRule: func(name, format string, args ...any) {
+				x := o.checker
+				x.brokenRule = cmp.Or(
+					x.brokenRule,
+					x.partitions[partitionKey{key.Topic, key.Index}].violation(name, format, args...),
+				)
+			},
 		})
 	}
 }

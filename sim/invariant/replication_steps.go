@@ -17,6 +17,9 @@ type replicaObserver struct {
 	replica   *replication.Replica
 	onWrite   func(record.Batch)
 	epochs    replication.Epochs // reused by each step
+
+	starts map[int32]int64                        // of the logs of followers, in their last fetches
+	onRule func(name, format string, args ...any) // gets a violation that the model does not know
 }
 
 // beginStep returns the log of the replica for an action. Before that it adds the action that has no call of its own.
@@ -92,6 +95,7 @@ func (o *replicaObserver) ComparedLogs(lastEpoch int32, result partition.Followe
 
 func (o *replicaObserver) CountsFetch(x partition.FollowerFetchRequest) {
 	fetch := replication.Fetch{BrokerEpoch: x.BrokerEpoch, Offset: x.Offset, LastEpoch: x.LastEpoch}
+	o.starts[x.Replica] = x.LogStart
 	o.replica.HandleFetch(o.beginStep(), x.Replica, fetch, o.knownEpoch(x.Replica))
 }
 
@@ -99,6 +103,10 @@ func (o *replicaObserver) Proposes(joining int32) {
 	if joining < 0 {
 		o.replica.Shrink(o.beginStep())
 		return
+	}
+	if start := o.partition.Log().Start(); o.starts[joining] < start {
+		o.onRule("joins-with-deleted-records", "the log of broker %d begins at %d, and that of its leader at %d",
+			joining, o.starts[joining], start)
 	}
 	o.replica.Expand(o.beginStep(), joining, o.knownEpoch(joining))
 }

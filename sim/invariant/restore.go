@@ -26,5 +26,5 @@ func (x *Checker) restored(im *meta.Image) {
 		}
 	}
 	x.store.checkpoints = []checkpointView{{image: im}}
-	x.w.Store.OnChange = x.storeChanged
+	x.w.Store.OnChange, x.brokenRule = x.storeChanged, x.checkTakeOver()
 }

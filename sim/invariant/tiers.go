@@ -1,11 +1,13 @@
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"odradek/node/meta"
+	"odradek/node/quorum"
 	"odradek/node/record"
 	"odradek/node/tier"
 	"odradek/node/tier/bucket"
@@ -25,7 +27,8 @@ type storeView struct {
 	checkpoints []checkpointView               // that the head lists, the oldest first
 	seen        map[string][]meta.RemoteObject // the objects that were checked, by key, with the entries of pages
 
-	hasLostCheckpoint bool // one was damaged at rest, so the history may have a gap
+	hasLostCheckpoint bool              // one was damaged at rest, so the history may have a gap
+	owners            []quorum.Identity // that have written heads
 }
 
 func (v *storeView) isSeen(key string) bool {
@@ -97,7 +100,7 @@ func (x *Checker) checkObject(n *world.Node, p *partitionState, o *meta.RemoteOb
 	}
 	if o.Level == 0 {
 		x.store.seen[key] = nil
-		return x.checkSegment(n, p, o, data[:min(int(o.Bytes), len(data))])
+		return cmp.Or(x.checkSegment(n, p, o, data[:min(int(o.Bytes), len(data))]), x.checkSummary(p, o, data))
 	}
 	objects, err := tier.DecodePage(data, o)
 	if err != nil {
@@ -189,6 +192,9 @@ func (x *Checker) checkHead(data []byte) error {
 		if !tiered.Covers(x.w.Store.EverDamaged, d) {
 			return fmt.Errorf("false-damage: the head lists %+v", d)
 		}
+	}
+	if !slices.Contains(x.store.owners, head.Owner.Identity) {
+		x.store.owners = append(x.store.owners, head.Owner.Identity)
 	}
 	x.count(NoticedDamage, len(head.Damage) > 0)
 	old := x.store.checkpoints

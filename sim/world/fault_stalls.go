@@ -29,14 +29,19 @@ type Changer interface {
 	CanRecreate(topic string) bool
 	// Recreate deletes a topic and creates it again; "": any topic for which that is allowed.
 	Recreate(topic string)
+	// CanDeleteRecords reports whether the records of a topic may be deleted.
+	CanDeleteRecords(topic string) bool
+	// DeleteRecords deletes the committed records of a topic; "": of any topic for which that is allowed.
+	DeleteRecords(topic string)
 }
 
-// operation is what can be stalled at an event. At most one of disk, pipe and machines is set.
+// operation is what can be stalled at an event. At most one of disk, pipe, machines and store is set.
 type operation struct {
 	disk     *diskOp
 	topic    string // of the disk operation
 	pipe     *pipe
 	machines *machinePair
+	store    *time.Duration // gets the length of the stall
 }
 
 // fits reports whether a fault can happen at the operation.
@@ -47,6 +52,11 @@ func (op operation) fits(f faults.Fault) bool {
 	case f.Change == faults.ChangeTopic && op.disk != nil:
 		changer := op.disk.mailbox.process.node.w.Changer
 		return changer != nil && changer.CanRecreate(op.topic)
+	case f.Change == faults.ChangeRecords && op.disk != nil:
+		changer := op.disk.mailbox.process.node.w.Changer
+		return changer != nil && changer.CanDeleteRecords(op.topic)
+	case f.Change == faults.ChangeDirectory:
+		return op.disk != nil && op.topic != ""
 	}
 	return op != operation{}
 }
@@ -62,6 +72,8 @@ func (n *Node) stall(f faults.Fault, op operation) {
 		w.afterStall(length, n.process.diskQueue.hold(op.disk))
 	case op.machines != nil:
 		w.afterStall(length, n.process.holdMessages(*op.machines))
+	case op.store != nil:
+		*op.store = length
 	default:
 		w.afterStall(length, op.pipe.hold())
 		if op.pipe.to != faults.Clients && f.Change != faults.ChangeFollower && w.Rand.IntN(2) == 0 {
@@ -71,7 +83,11 @@ func (n *Node) stall(f faults.Fault, op operation) {
 	switch {
 	case f.Change == faults.ChangeController:
 		w.isolate(n, length*3/4)
+	case f.Change == faults.ChangeDirectory:
+		n.failDirOf(op.disk, length/2)
 	case w.Changer == nil:
+	case f.Change == faults.ChangeRecords:
+		w.Changer.DeleteRecords(op.topic)
 	case f.Change == faults.ChangeTopic:
 		w.Changer.Recreate(op.topic)
 	case f.Change == faults.ChangeFollower:
@@ -81,6 +97,17 @@ func (n *Node) stall(f faults.Fault, op operation) {
 		w.Changer.Fence(n, min(length/4, maxFenceTime))
 		if w.Rand.IntN(2) == 0 { // the node may lead again, in a later epoch
 			w.afterUnlessHealed(length*2/3, w.Changer.ElectPreferred)
+		}
+	}
+}
+
+// failDirOf lets the log directory of an operation fail for a time.
+func (n *Node) failDirOf(d *diskOp, length time.Duration) {
+	file := n.disk.pathOf(d.op)
+	for i, dir := range n.disk.logDirs {
+		if strings.HasPrefix(file, dir+"/") {
+			now := n.w.now
+			n.injectFault(faults.Fault{Kind: faults.DirFail, On: n.index, Bit: uint64(i), At: now, Until: now + length})
 		}
 	}
 }

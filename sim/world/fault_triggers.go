@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"odradek/faults"
 	"odradek/node/env"
@@ -25,6 +26,7 @@ import (
 //	ack:EndTxn            the response to it was sent, and has no error
 //	send:AlterPartition   a request was sent to another node; in replication some are acknowledgements
 //	message:3             a machine sends another one a message of the third type that occurs from now on
+//	store:put             before a request to the object store; store:head is one that writes the head
 const (
 	RollTrigger   = "roll"
 	RevokeTrigger = "revoke"
@@ -36,6 +38,7 @@ const (
 	AckTrigger     = "ack:"
 	SendTrigger    = "send:"
 	MessageTrigger = "message:"
+	StoreTrigger   = "store:"
 )
 
 // armedFault is a fault that waits for its trigger.
@@ -131,6 +134,18 @@ func (l *diskQueue) triggerAt(d *diskOp) {
 	default:
 		n.trigger(op.Kind.String()+":", file, x)
 	}
+}
+
+// triggerAtStore injects a fault that waits for a request to the store. It returns for how long that is stalled.
+func (n *Node) triggerAtStore(op *env.Store) (stall time.Duration) {
+	if len(n.w.armed) == 0 {
+		return 0
+	}
+	x := operation{store: &stall}
+	if op.Kind != env.PutObject || strings.Contains(op.Key, "/") || !n.trigger(StoreTrigger, "head", x) {
+		n.trigger(StoreTrigger, op.Kind.String(), x)
+	}
+	return stall
 }
 
 // isSyncingSegment reports whether a segment in a directory is being synced.

@@ -117,6 +117,10 @@ func (s *Store) submit(b *mailbox, op env.Store) {
 		w.After(after, func() { b.post(&done) })
 	}
 	there, back := w.RandomDuration(0, 2*time.Millisecond), w.RandomDuration(0, 2*time.Millisecond)
+	stall := b.process.node.triggerAtStore(&op)
+	if stall > 0 {
+		fault = noStoreFault
+	}
 	isOut := s.Outage != nil && strings.HasPrefix(op.Key, s.OutagePrefix)
 	switch {
 	case isOut && s.Outage == ErrStoreTimeout:
@@ -128,6 +132,13 @@ func (s *Store) submit(b *mailbox, op env.Store) {
 	case fault == refusedRequest:
 		respond(back, env.StoreDone{Err: ErrStoreUnavailable})
 		return
+	case stall > 0 && stall+there+back >= op.Timeout:
+		there, fault = stall, lateRequest
+		respond(op.Timeout, env.StoreDone{Err: ErrStoreTimeout})
+	case stall > 0 && w.Rand.IntN(2) == 0:
+		there += stall
+	case stall > 0:
+		back += stall
 	case fault == slowRequest:
 		there, back = w.RandomDuration(0, op.Timeout/2), w.RandomDuration(0, op.Timeout/2)
 	case fault == lateRequest:

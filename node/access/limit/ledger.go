@@ -44,6 +44,9 @@ func (l *Ledger) Configure(c *config.Broker) {
 	*slots = max(*slots/int64(l.shards), 1)
 }
 
+// Usage returns the amounts of all limits. They must not be modified.
+func (l *Ledger) Usage() *[KindCount]Usage { return &l.usage }
+
 // Total returns the amount of all owners.
 func (l *Ledger) Total(k Kind) int64 { return l.usage[k].Total() }
 

@@ -42,6 +42,7 @@ func (d *Driver) CheckLatency() error {
 			awaitRecord(s, reader, node, kafka.WaitingFetch(t, end))
 			received = d.env.World.Now()
 		})
+		closeOthers := d.startOtherReaders(node, kafka.WaitingFetch(t, end))
 		d.env.World.RunFor(d.env.World.RandomDuration(10*time.Millisecond, 700*time.Millisecond))
 		sent := d.env.World.Now()
 		write := d.env.RecordFor(t.TopicID, t.Index)
@@ -49,12 +50,31 @@ func (d *Driver) CheckLatency() error {
 		if !d.env.World.RunUntil(client.SetupTimeout, func() bool { return acknowledged > 0 && received > 0 }) {
 			return errors.New(stuck)
 		}
+		closeOthers()
 		if max(acknowledged, received)-sent > quietLatency {
 			d.env.ReportError("in a quiet cluster a record in %s-%d was acknowledged after %v, "+
 				"and reached a waiting consumer after %v", t.Topic, t.Index, acknowledged-sent, received-sent)
 		}
 	}
 	return nil
+}
+
+// startOtherReaders lets further consumers wait for the same record, if a few of them use up the memory that a
+// shard has for requests. They must not delay the producer, which has the same host.
+func (d *Driver) startOtherReaders(node int, req *kmsg.FetchRequest) (closeAll func()) {
+	const fetchBytes, maxReaders = 2000, 60
+	size := d.env.World.Knobs.RunningBytes / fetchBytes * d.env.Conditions.Cluster.Shards[node]
+	var readers []*client.Conn
+	for size <= maxReaders && len(readers) < size {
+		conn := client.NewConn(d.env.World, d.env.Nodes[node], "other-reader")
+		conn.Send(req, false, func(kmsg.Response, error) {})
+		readers = append(readers, conn)
+	}
+	return func() {
+		for _, conn := range readers {
+			conn.Close()
+		}
+	}
 }
 
 // findEnd finds the leader of a partition and the end of its log, and retries until it has both. The

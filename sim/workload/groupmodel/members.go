@@ -93,12 +93,37 @@ func (c *modelClient) changeMembers(g *modelGroup) {
 		c.removeMember(g, m)
 	case n < 9 && m.instance != nil:
 		c.restartMember(g, m)
+	case g.mayReturn(m) && c.OneIn(2):
+		c.returnMember(g, m)
 	default:
 		c.changeGroup(g, func() {
 			c.subscribe(g, m)
 			m.mustJoin, m.mustSendAll = m.isClassic, true
 		})
 	}
+}
+
+// mayReturn reports whether a member can leave and join with the same id, while the group stays a consumer group.
+func (g *modelGroup) mayReturn(m *modelMember) bool {
+	isOtherConsumer := func(other *modelMember) bool { return other != m && !other.isClassic }
+	return !m.isClassic && !m.isOld && m.instance == nil && !g.hasPatterns() &&
+		slices.ContainsFunc(g.members, isOtherConsumer)
+}
+
+// returnMember lets a member leave and join again with its id, as the Java client does after it was fenced. The second
+// time comes before the coordinator may compute another assignment.
+func (c *modelClient) returnMember(g *modelGroup, m *modelMember) {
+	c.changeGroup(g, func() {
+		for range 2 {
+			req := m.leaveRequest(g, -1)
+			if resp := c.callAs(c.link.script, g, m, req); resp != nil && kafka.FirstErrorCode(resp) != 0 {
+				g.failMember(m, req, kafka.FirstErrorCode(resp))
+			}
+			m.epoch, m.assigned, m.owned, m.mustSendAll = 0, nil, nil, true
+			clear(m.assignedIn)
+			c.pollConsumer(g, m)
+		}
+	})
 }
 
 // changeGroup changes the model, and lets the members work until the coordinator agrees with it. Meanwhile offsets
@@ -232,7 +257,7 @@ func (c *modelClient) newMember(isClassic bool) *modelMember {
 	if c.OneIn(2) {
 		slices.Reverse(m.protocols)
 	}
-	if c.OneIn(30) {
+	if c.OneIn(12) {
 		m.padding = world.OneOf(c.World.Rand, 3000, 33_000)
 	}
 	return m

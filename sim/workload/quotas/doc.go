@@ -8,5 +8,6 @@
 // A probe of this user produces without regard for throttle times. Whatever the faults are, it must wait for them, and
 // never get one of hiddenRate. Without faults a removal must take effect within quotaDelay.
 //
-// At the end the throttle times of all kinds of quotas are compared with a model (model.go).
+// At the end the throttle times of all kinds of quotas are compared with a model (model.go), and the work that
+// requests cause must count (work.go).
 package quotas

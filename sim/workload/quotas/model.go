@@ -108,7 +108,7 @@ func checkQuotaModel(e *client.Env) {
 			exemptions = append(exemptions, quotaChange{quotaKey{quotaEntity{user: user}, key}, unlimitedRate})
 		}
 	}
-	isKnown := m.change(exemptions)
+	isKnown := m.change(exemptions) && m.probeWork()
 	for n := 0; isKnown && n < quotaRounds; n++ {
 		isKnown = m.runRound(n)
 	}

@@ -134,10 +134,15 @@ func throttleOf(resp kmsg.ThrottleResponse) time.Duration {
 	return time.Duration(millis) * time.Millisecond
 }
 
-// produce sends bytes. They count although their topic does not exist.
-func (m *quotaModel) produce(conn *client.Conn, _ bool) (quotaUse, bool) {
-	req := &kmsg.ProduceRequest{Version: 9, Acks: 1, Topics: []kmsg.ProduceRequestTopic{
+// missingTopicRequest returns a request whose bytes count although their topic does not exist.
+func missingTopicRequest() *kmsg.ProduceRequest {
+	return &kmsg.ProduceRequest{Version: 9, Acks: 1, Topics: []kmsg.ProduceRequestTopic{
 		{Topic: "missing", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: make([]byte, probeBytes)}}}}}
+}
+
+// produce sends bytes.
+func (m *quotaModel) produce(conn *client.Conn, _ bool) (quotaUse, bool) {
+	req := missingTopicRequest()
 	resp, ok := m.call(conn, req).(*kmsg.ProduceResponse)
 	if !ok {
 		return quotaUse{}, false

@@ -95,11 +95,9 @@ func (q *quotaRound) change(remove bool) kmsg.Request {
 	return req
 }
 
-// probe sends requests until the quota is removed or the connection ends. They count although their topic
-// does not exist.
+// probe sends requests until the quota is removed or the connection ends.
 func (q *quotaRound) probe(s *client.Script) {
-	req := &kmsg.ProduceRequest{Version: 9, Acks: 1, Topics: []kmsg.ProduceRequestTopic{
-		{Topic: "missing", Partitions: []kmsg.ProduceRequestTopicPartition{{Records: make([]byte, probeBytes)}}}}}
+	req := missingTopicRequest()
 	var earliest time.Duration // at which the next response may arrive
 	for {
 		sent := q.World.Now()
