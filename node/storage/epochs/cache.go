@@ -150,6 +150,9 @@ func Parse(text []byte) (*Cache, error) {
 	if len(lines) < 2 || lines[0] != "0" || lines[1] != strconv.Itoa(len(lines)-2) {
 		return nil, fmt.Errorf("%w: wrong version or number of entries", errEpochs)
 	}
+	if text[len(text)-1] != '\n' { // the beginning of a number is a number, too
+		return nil, fmt.Errorf("%w: the last line is incomplete", errEpochs)
+	}
 	e := &Cache{}
 	for _, line := range lines[2:] {
 		x, err := parseEpoch(line)

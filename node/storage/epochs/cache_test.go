@@ -111,7 +111,7 @@ func TestADamagedEpochCheckpointIsSeen(t *testing.T) {
 	for _, text := range []string{
 		"", "0", "0\n", "1\n0\n", "0\n1\n", "0\n1\n0\n", "0\n1\n0 x\n", "0\n1\nx 0\n", "0\n1\n0 0 0\n", "0\n2\n0 0\n",
 		"0\n1\n-1 0\n", "0\n1\n0 -1\n", "0\n2\n1 0\n1 5\n", "0\n2\n1 5\n2 5\n", "0\n2\n1 5\n2 4\n",
-		"0\n1\n2147483648 0\n",
+		"0\n1\n2147483648 0\n", "0\n2\n0 0\n7 12",
 		"\x00\x00\x00\x00",
 	} {
 		if e, err := Parse([]byte(text)); !errors.Is(err, errEpochs) {
