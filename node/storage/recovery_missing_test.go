@@ -43,6 +43,21 @@ func TestMissingOldestSegmentsAreADamagedRange(t *testing.T) {
 	}
 }
 
+func TestTheFirstSegmentThatTheManifestDoesNotCoverIsMissedAtTheStart(t *testing.T) {
+	p := newSegmentedLog(t, false)
+	files := p.segmentFiles()
+	first, _ := p.disk.Cached(dir + "/" + files[0])
+	second, _ := segment.ParseFileName(files[1], segment.LogSuffix)
+	p.options.Expected = manifest.ExpectedLog{
+		TopicID: p.options.TopicID, End: second, SegmentsTo: second, SegmentBytes: int64(len(first)),
+	}
+	p.remove(t, files[1])
+	report, err := p.openOnce()
+	if err != nil || len(report.Damaged) != 1 || report.Damaged[0].From != second {
+		t.Fatalf("%+v %v", report, err)
+	}
+}
+
 func TestAMissingDirectoryIsStorageLoss(t *testing.T) {
 	p := newSegmentedLog(t, false)
 	must(t, p.disk.Do(&env.Disk{Kind: env.Remove, Path: dir}).Err)

@@ -121,7 +121,7 @@ func (s *survey) isIntact(x *segment.Segment, d segment.Damage) (bool, error) {
 }
 
 // uncheckedSegments returns the closed segments that the manifest does not cover, or all if those that it
-// covers have another size than it says.
+// covers have another size than it says. The last one that it covers is among them if the next one is missing.
 func (s *survey) uncheckedSegments() []*segment.Segment {
 	listed, from, bytes := s.Expected, s.Expected.SegmentsTo, int64(0)
 	for x := range s.Segments.All() {
@@ -133,7 +133,7 @@ func (s *survey) uncheckedSegments() []*segment.Segment {
 		from = 0
 	}
 	return slices.DeleteFunc(s.Segments.Snapshot(), func(x *segment.Segment) bool {
-		return x.Base < from || x.Size == 0 || !s.isClosed(x)
+		return x.End <= from || x.Size == 0 || !s.isClosed(x)
 	})
 }
 
