@@ -18,6 +18,7 @@
 //
 // These are plugged into a run, or use it:
 //
+//	rehearsal   starts a copy of a log after a crash or damage, for package invariant
 //	production  creates the machines of a real node
 //	invariant   checks the state of the nodes after every step
 //	search      shrinks a failure to the smallest run that shows it

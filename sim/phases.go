@@ -57,6 +57,7 @@ func (r *run) play(k campaign.Params) error {
 	if r.params.Campaign.ExceedsGuarantees() {
 		r.clients.ElectUnclean()
 	}
+	r.w.CheckDamageIsNoticed(repairTimeout)
 	err := inOrder(
 		r.disaster.Wait, r.clients.WaitIdle, r.operator.Wait, r.clients.WaitInSync, r.clients.BeforeRestart)
 	if err != nil {

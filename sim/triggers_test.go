@@ -53,6 +53,7 @@ func TestRequestsAcknowledgementsAndMessagesTriggerFaults(t *testing.T) {
 	triggers := []string{
 		"request:Produce", "ack:Produce", "ack:Fetch", "ack:ReplicaFetch", "send:ReplicaFetch", "ack:BrokerHeartbeat",
 		"send:RaftAppend", "send:RaftAppended", "send:RaftVote", "ack:BrokerRegistration", "message:3",
+		"disk:5",
 	}
 	text := "at 300ms on ack:Produce node all crash 1ms; at 0s on ack:EndTxn node any crash 1ms"
 	for _, trigger := range triggers {

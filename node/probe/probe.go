@@ -15,8 +15,12 @@ package probe
 // observer is nil in production. A process simulates one run at a time.
 var observer func(name string)
 
-// Observe lets a function get the name of each probe that is reached, until it is called with nil.
-func Observe(f func(name string)) { observer = f }
+// Observe lets a function get the name of each probe that is reached, until it is called with nil. It returns the
+// previous function.
+func Observe(f func(name string)) (previous func(name string)) {
+	previous, observer = observer, f
+	return previous
+}
 
 // Reach reports that a node has reached a condition.
 func Reach(name string) { When(true, name) }

@@ -96,6 +96,18 @@ func lostReplicasPlan(rng *rand.Rand, k Params, b faults.Budget) (plan faults.Pl
 	return plan
 }
 
+// lateDamagePlan removes files under a running process at the end of the workload, so that no later fault restarts it.
+// It takes the node of the plan's last damage, which the loss budget probably allows.
+func lateDamagePlan(rng *rand.Rand, k Params, plan faults.Plan) faults.Plan {
+	return faults.Plan{{
+		Kind: faults.FileDamage, On: plan[len(plan)-1].On, At: k.Workload.Length - time.Millisecond, Bit: rng.Uint64(),
+		File: faults.Damage{
+			Action: world.OneOf(rng, faults.Delete, faults.Rename),
+			Target: world.OneOf(rng, faults.Segment, faults.Segments, faults.LogDir),
+		},
+	}}
+}
+
 // withRestoredSegments begins a quarter of the runs with old copies that replace segments under a running process,
 // which then opens the logs again. Only a process that has run for a while loses records, and so the faults of the plan
 // are left out until then. Runs with retention have none: the process would not see the segments that it has deleted.

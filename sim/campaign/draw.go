@@ -134,6 +134,7 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 	}
 	if k.Losses.DamagedFiles && k.Campaign == Default {
 		plan = append(plan, fileDamagePlan(env.RandStream(seed, 0, "damage of files"), k)...)
+		plan = append(plan, lateDamagePlan(env.RandStream(seed, 0, "damage that no start finds"), k, plan)...)
 	}
 	if k.Faults && k.Campaign == Default {
 		plan = withWrongClocks(env.RandStream(seed, 0, "wrong clocks"), k, plan)
@@ -154,6 +155,7 @@ func (k Params) DrawPlan(seed uint64) faults.Plan {
 		plan = append(plan, drawTriggeredFaults(env.RandStream(seed, 0, "faults with triggers"), k)...)
 		plan = append(plan, drawCleanerFaults(env.RandStream(seed, 0, "faults of the cleaner"), k)...)
 		plan = append(plan, drawMarkerFaults(env.RandStream(seed, 0, "faults at markers"), k)...)
+		plan = append(plan, drawDiskFaults(env.RandStream(seed, 0, "faults at any disk operation"), k)...)
 	}
 	if k.Faults && k.Campaign.AllowsMoreFaults() && k.Losses.HealthyNode == 0 && k.Cluster.Replicas > 1 {
 		plan = append(plan, drawSlowJoins(env.RandStream(seed, 0, "slow joins"), k)...)

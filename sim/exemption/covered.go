@@ -114,6 +114,19 @@ var (
 			"lose the same files.",
 		"If `recovery-point` is lost, records that were deleted in the last second may come back.")
 
+	OlderTimeIndex = define("older-time-index",
+		"After damage to a time index, searches are rehearsed only in uncompacted logs whose timestamps ascend.",
+		"**A search by time can miss records** if a `.timeindex` was cut short or is an older copy, and the "+
+			"largest timestamp of its segment is not in the last batches.")
+
+	OlderCompactedSegment = define("older-compacted-segment",
+		"Rehearsals restore no single segment of a compacted log.",
+		"**An older copy of one compacted segment is not noticed** if it has the same offsets.")
+
+	RepairAfterFlip = define("repair-after-flip",
+		"A rehearsal ends when the log has found a flipped bit of a segment.",
+		"**A repair can leave a damaged batch** if the length of the batch before it was damaged.")
+
 	RestoreWhileRunning = define("restore-while-running",
 		"The operator deletes a replica whose files were restored under its running node. Other restored directories "+
 			"stay.",

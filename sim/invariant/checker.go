@@ -98,9 +98,14 @@ type leaderWatermark struct {
 	offset int64
 }
 
-// ForCampaign returns New for the runs of a campaign.
+// ForCampaign returns New for the runs of a campaign. In these only faults change the files of a node, and so the steps
+// of its disk are checked, too.
 func ForCampaign(c campaign.Campaign) func(*world.World) world.Inspector {
-	return New(c.LosesStorage())
+	return func(w *world.World) world.Inspector {
+		x := New(c.LosesStorage())(w).(*Checker)
+		w.OnDiskStep, w.FindUnnoticedDamage = newDiskSteps(x).check, x.findUnnoticedDamage
+		return x
+	}
 }
 
 // New returns a constructor for the Checker of one world. lossy means that nodes may lose

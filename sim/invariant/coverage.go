@@ -19,6 +19,7 @@ const (
 	IdleLogs    = "idle log closed"
 	Compactions = "compacted log checked"
 	Purges      = "log without expired tombstones checked"
+	Rehearsals  = "start rehearsed"
 
 	UncleanElections = "leader elected uncleanly"
 	UncleanLosses    = "committed records lost by an unclean election"

@@ -17,6 +17,9 @@
 //	                      (of a compacted log: all that compaction must keep, see CompactedCopy)
 //	open logs ----------> what counts as synced is synced; a truncation leaves no later file (log_files.go);
 //	                      epochs, producers and aborted transactions follow from the batches (log_derived.go)
+//	changes of a disk --> they come in a safe order (disk_steps.go); a start after a crash or damage at that
+//	                      moment finds the records, or reports their loss (rehearsals.go)
+//	log directories ----> they have the storage mark; missing files are noticed without a restart (log_dirs.go)
 //	object store -------> it has what replicas have deleted, and all that a restore needs (tiers.go)
 //	replication --------> each is an action of the proved model, and keeps its rules (replication.go)
 //	written files ------> the previous binary can read them, until the upgrade is finalized (upgrade.go)

@@ -13,10 +13,14 @@ import (
 // checkDerived checks that the leader epochs, producers and aborted transactions of a log are those that follow from
 // its batches. Those before the start of the log are unknown, so a transaction may have begun earlier than they show.
 func (p *partitionState) checkDerived(n *world.Node, r *replicas.State) error {
-	batches := writtenBatches(n, r)
+	return p.checkDerivedFrom(n, r.Log, writtenBatches(n, r))
+}
+
+// checkDerivedFrom is checkDerived for these batches.
+func (p *partitionState) checkDerivedFrom(n *world.Node, l *storage.Log, batches []record.Batch) error {
 	producers := map[int64]*producerBatches{}
 	for _, b := range batches {
-		if got := r.Log.Epochs().EpochAt(b.BaseOffset()); got != b.PartitionLeaderEpoch() {
+		if got := l.Epochs().EpochAt(b.BaseOffset()); got != b.PartitionLeaderEpoch() {
 			return p.violation("wrong-leader-epoch", "node %d has epoch %d for offset %d, whose batch has %d",
 				id(n), got, b.BaseOffset(), b.PartitionLeaderEpoch())
 		}
@@ -26,11 +30,14 @@ func (p *partitionState) checkDerived(n *world.Node, r *replicas.State) error {
 		if producers[b.ProducerID()] == nil {
 			producers[b.ProducerID()] = &producerBatches{}
 		}
-		if err := p.checkEnded(n, r.Log, producers[b.ProducerID()].add(b), b); err != nil {
+		if err := p.checkEnded(n, l, producers[b.ProducerID()].add(b), b); err != nil {
 			return err
 		}
 	}
-	known := r.Log.Producers().Describe()
+	if p.original != nil { // compaction removes the last batch of an expired producer, which a snapshot may have
+		return nil
+	}
+	known := l.Producers().Describe()
 	for _, b := range batches {
 		x := producers[b.ProducerID()]
 		if x != nil && x.last.BaseOffset() == b.BaseOffset() && !x.isDescribedIn(known) {

@@ -42,6 +42,7 @@ type Disk struct {
 type handle struct {
 	node     *inode
 	path     string
+	fileType string // "": not known yet
 	readOnly bool
 	failed   bool // an operation failed; later ones are skipped until env.Reset
 }
@@ -73,6 +74,12 @@ func (d *Disk) syncTree() {
 // FailNext makes the next operation fail to which a fault of kind k applies (EIOSync, EIOWrite,
 // EIORead, EIO).
 func (d *Disk) FailNext(k faults.Kind) { d.failures = append(d.failures, k) }
+
+// Heal gives the disk space, and cancels the failures that FailNext has requested.
+func (d *Disk) Heal() {
+	d.SetFull(false)
+	d.failures = nil
+}
 
 // SetFull sets whether the disk is full.
 func (d *Disk) SetFull(full bool) {
@@ -196,6 +203,9 @@ func (d *Disk) open(op *env.Disk, done *env.DiskDone) error {
 		d.tree.link(dir, name, n)
 	}
 	d.files[op.File] = &handle{node: n, path: op.Path, readOnly: op.Flags&env.ReadOnly != 0}
+	if op.Flags&env.ReadOnly == 0 {
+		n.writers++
+	}
 	done.Size = n.flushedSize()
 	return nil
 }

@@ -105,22 +105,27 @@ func (d *Disk) damage(f faults.Fault, copy *inode) (hasSkipped bool) {
 			hasSkipped = true
 			continue
 		}
-		switch f.File.Action {
-		case faults.Delete:
-			d.tree.remove(path)
-		case faults.Truncate:
-			d.truncatePart(path, rest)
-		case faults.Empty:
-			d.truncatePart(path, 0)
-		case faults.Rename:
-			d.tree.rename(path, path+".bak")
-		case faults.Restore:
-			d.tree.remove(path)
-			d.restore(path, (&tree{root: copy}).find(path, false))
-		}
+		d.damagePath(f.File.Action, path, rest, copy)
 	}
 	d.syncTree()
 	return hasSkipped
+}
+
+// damagePath damages one file or directory.
+func (d *Disk) damagePath(action faults.Action, path string, rest uint64, copy *inode) {
+	switch action {
+	case faults.Delete:
+		d.tree.remove(path)
+	case faults.Truncate:
+		d.truncatePart(path, rest)
+	case faults.Empty:
+		d.truncatePart(path, 0)
+	case faults.Rename:
+		d.tree.rename(path, path+".bak")
+	case faults.Restore:
+		d.tree.remove(path)
+		d.restore(path, (&tree{root: copy}).find(path, false))
+	}
 }
 
 // isOfEarlierTopic reports whether a copy has a segment of an earlier topic with the same name. A node

@@ -20,9 +20,9 @@ func (d DurableFile) Extends(before DurableFile) bool {
 	return d.node == before.node && d.rewrites == before.rewrites && len(d.Data) >= len(before.Data)
 }
 
-// Unchanged reports whether d is the same file as before with the same content.
-func (d DurableFile) Unchanged(before DurableFile) bool {
-	return d.Extends(before) && len(d.Data) == len(before.Data)
+// OverwritesSince returns how many writes and truncations have changed existing bytes, if d is the same file as before.
+func (d DurableFile) OverwritesSince(before DurableFile) (count int, isSameFile bool) {
+	return int(d.rewrites - before.rewrites), d.node == before.node
 }
 
 // EachDurable calls visit for each file of a directory that certainly survives a power cut,

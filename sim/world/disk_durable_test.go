@@ -40,7 +40,8 @@ func TestFilesExtendTheirPrefix(t *testing.T) {
 			if now.Extends(was) && string(now.Data[:len(copied)]) != copied {
 				t.Fatalf("%v is said to extend %v", now.Data, []byte(copied))
 			}
-			if now.Unchanged(was) && string(now.Data) != copied {
+			count, isSameFile := now.OverwritesSince(was)
+			if isSameFile && count == 0 && len(now.Data) == len(was.Data) && string(now.Data) != copied {
 				t.Fatalf("%v is said to be %v", now.Data, []byte(copied))
 			}
 			was, copied = now, string(now.Data)

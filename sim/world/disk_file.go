@@ -17,6 +17,9 @@ func (d *Disk) executeOnFile(op *env.Disk, done *env.DiskDone) error {
 	switch op.Kind {
 	case env.Close:
 		h.node.flushUnless(h.node.lazyHandle != h)
+		if !h.readOnly {
+			h.node.writers--
+		}
 		delete(d.files, op.File)
 		return nil
 	case env.Reset:

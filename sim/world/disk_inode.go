@@ -20,6 +20,7 @@ type inode struct {
 	lazyWrites int     // the last changes of dirty that may still be in the memory of the process (env.Disk.Lazy)
 	lazyHandle *handle // through which they were written; others do not see them
 	diverged   bool    // the file did not only grow, and the three slices have their own bytes
+	writers    int     // handles that are not read-only
 	rewrites   uint64  // how often a byte of durable was changed or removed
 
 	entries             map[string]*inode // of a directory, as processes see it

@@ -17,6 +17,7 @@ import (
 func (d *Disk) Crash() {
 	for _, id := range slices.Sorted(maps.Keys(d.files)) {
 		d.files[id].node.dropLazyWrites(d.rng)
+		d.files[id].node.writers = 0
 	}
 	d.files = map[env.FileID]*handle{}
 }

@@ -173,6 +173,7 @@ func (l *diskQueue) carryOut(d *diskOp) *env.DiskDone {
 	if d.op.After != 0 && l.failed[d.op.After] {
 		return l.process.node.disk.Skip(d.op)
 	}
+	l.process.node.reportStep(d.op)
 	return l.execute(d)
 }
 

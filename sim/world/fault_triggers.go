@@ -3,6 +3,7 @@ package world
 import (
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 //
 //	rename:snapshot       before a disk operation on a type of file, see fileType
 //	read:coordinator-log  the same for a segment of __consumer_offsets or __transaction_state
+//	disk:3                before a disk operation of the third type that occurs from now on; those of a start differ
 //	yield                 a long job lets other events be handled
 //	roll                  a segment is created or written while another one of its log is being synced
 //	revoke                the node, as coordinator, requests a group member to give up partitions
@@ -39,12 +41,14 @@ const (
 	SendTrigger    = "send:"
 	MessageTrigger = "message:"
 	StoreTrigger   = "store:"
+	DiskTrigger    = "disk:"
 )
 
 // armedFault is a fault that waits for its trigger.
 type armedFault struct {
 	faults.Fault
-	messageTypes []messageType // that have occurred since it was armed
+	messageTypes []messageType              // that have occurred since it was armed
+	diskTypes    map[diskOperationType]bool // likewise
 }
 
 // waitsAt reports whether events of a node can trigger the fault. A follower lags when its leader has the event.
@@ -116,11 +120,11 @@ func (l *diskQueue) triggerAt(d *diskOp) {
 		return
 	}
 	name := n.disk.pathOf(op)
-	file := fileType(name)
-	if op.Kind == env.SyncDir || op.Kind == env.Mkdir || op.Kind == env.List {
-		file = "directory"
-	}
+	file := n.disk.typeOfTarget(op)
 	x := operation{disk: d, topic: topicOf(name)}
+	if n.triggerAtNewType(diskOperationType{op.Kind, file, l.process.ready}, x) {
+		return
+	}
 	isRoll := (op.Kind == env.Write || op.Flags&env.Create != 0) && file == "log" &&
 		l.isSyncingSegment(path.Dir(op.Path))
 	isMarker := op.Kind == env.Write && file == "log" && len(op.Data) >= record.HeaderSize &&
@@ -146,6 +150,34 @@ func (n *Node) triggerAtStore(op *env.Store) (stall time.Duration) {
 		n.trigger(StoreTrigger, op.Kind.String(), x)
 	}
 	return stall
+}
+
+// diskOperationType is what a DiskTrigger counts.
+type diskOperationType struct {
+	kind    env.DiskKind
+	file    string
+	isReady bool // the process
+}
+
+// triggerAtNewType injects a fault that waits for a type of operation, and reports whether there was one.
+func (n *Node) triggerAtNewType(t diskOperationType, op operation) bool {
+	if t.kind == env.Nop || t.kind == env.Close || t.kind == env.Reset { // they cannot fail
+		return false
+	}
+	for _, f := range n.w.armed {
+		if !strings.HasPrefix(f.Trigger, DiskTrigger) || !f.waitsAt(n) || f.diskTypes[t] {
+			continue
+		}
+		if f.diskTypes == nil {
+			f.diskTypes = map[diskOperationType]bool{}
+		}
+		f.diskTypes[t] = true
+		if f.waitsFor(n, DiskTrigger, strconv.Itoa(len(f.diskTypes))) {
+			n.fire(f, op)
+			return true
+		}
+	}
+	return false
 }
 
 // isSyncingSegment reports whether a segment in a directory is being synced.

@@ -3,7 +3,12 @@ package world
 import (
 	"math/rand/v2"
 	"time"
+
+	"odradek/node/env"
 )
+
+// RandStream returns random numbers that depend only on the seed and a name. Their use does not change the run.
+func (w *World) RandStream(name string) *rand.Rand { return env.RandStream(w.seed, -1, name) }
 
 // RandomDuration returns a random duration from low to high.
 func (w *World) RandomDuration(low, high time.Duration) time.Duration {

@@ -43,6 +43,10 @@ type World struct {
 	OnAdoption func() error
 	// OnRecovery gets the ends of the copies of the metadata log that a recovery has compared. It may be nil.
 	OnRecovery func(chosen quorum.Position, copies []quorum.Position)
+	// OnDiskStep gets each change of a disk before it happens. An error ends the run. It may be nil.
+	OnDiskStep func(*Node, DiskStep) error
+	// FindUnnoticedDamage returns an error while a process has yet to notice damage to its files. It may be nil.
+	FindUnnoticedDamage func() error
 
 	// IsDamaged reports whether files of a node were damaged and are not known to be repaired.
 	// nil means that this world damages no files.
@@ -73,6 +77,7 @@ type World struct {
 	// Store is the object store of the nodes that are configured with one.
 	Store *Store
 
+	seed         uint64
 	nodes        []*Node
 	addrs        map[string]address
 	net          network
@@ -113,6 +118,7 @@ func NewWorld(seed uint64) *World {
 	w := &World{
 		Rand: env.RandStream(seed, -1, "world"), resets: map[int][]time.Duration{}, RestartDelay: time.Second,
 		addrs: map[string]address{}, net: newNetwork(), cryptoSource: cryptoSource{env.RandStream(seed, -1, "crypto")},
+		seed: seed,
 	}
 	w.Store = &Store{
 		w: w, objects: map[string][]byte{}, intact: map[string][]byte{}, Requests: map[env.StoreKind]int{},
@@ -189,14 +195,28 @@ func (w *World) RunFor(d time.Duration) { w.RunUntil(d, func() bool { return fal
 // CheckHealed calls Inspector.CheckHealed every second until it succeeds, for at most timeout. Its last error
 // becomes the Violation.
 func (w *World) CheckHealed(timeout time.Duration) {
-	if w.Inspector == nil || w.violation != nil {
+	if w.Inspector != nil {
+		w.awaitCheck(timeout, w.Inspector.CheckHealed)
+	}
+}
+
+// CheckDamageIsNoticed is CheckHealed for FindUnnoticedDamage.
+func (w *World) CheckDamageIsNoticed(timeout time.Duration) {
+	if w.FindUnnoticedDamage != nil {
+		w.awaitCheck(timeout, w.FindUnnoticedDamage)
+	}
+}
+
+// awaitCheck calls check every second until it succeeds, for at most timeout. Its last error becomes the Violation.
+func (w *World) awaitCheck(timeout time.Duration, check func() error) {
+	if w.violation != nil {
 		return
 	}
 	limit := w.now + timeout
-	err := w.Inspector.CheckHealed()
+	err := check()
 	for err != nil && w.violation == nil && w.crash == nil && w.now < limit {
 		w.RunFor(time.Second)
-		err = w.Inspector.CheckHealed()
+		err = check()
 	}
 	if w.violation == nil {
 		w.violation = err

@@ -16,7 +16,7 @@
 //	notes.go      entries that say how far a log is synced
 //	file.go       creation, removal, and the entry in the manifest; grow.go: growth
 //	frame.go      the format
-//	read.go       reading the journals of an earlier process
+//	read.go       reading the journals of an earlier process; tail.go: those in use, for the simulator
 //
 // Tests that need logs are in the package storage.
 package journal

@@ -39,6 +39,9 @@ func (a *Workload) beforeRestart() error {
 				!a.mayKeep(n, name)
 		})
 	})
+	a.awaitCleanup(cleanupTimeout, func() string { // a start would repeat a removal that has failed
+		return a.findDirectory(func(n *world.Node, name string) bool { return n.HadDiskFailure() && a.isDue(n, name) })
+	})
 	return a.deleteAllRecords()
 }
 
@@ -71,14 +74,16 @@ func topicOf(name string) string { return name[:max(strings.LastIndex(name, "-")
 // checkCleanup checks that all reassignments end, and that the renamed directories of deleted topics are removed.
 func (a *Workload) checkCleanup() error {
 	a.awaitCleanup(cleanupTimeout, func() string {
-		isDue := func(n *world.Node, name string) bool {
-			return strings.HasSuffix(name, "-delete") && a.ExpiresOnTime() &&
-				!a.Exempts(exemption.DeleteDelay, strings.HasPrefix(name, hostile.OwnPrefix)) &&
-				!a.Exempts(exemption.RestoreWhileRunning, a.RunsOnRestoredFiles(n))
-		}
-		return cmp.Or(a.findReassignment(a.World.NewestImage()), a.findDirectory(isDue))
+		return cmp.Or(a.findReassignment(a.World.NewestImage()), a.findDirectory(a.isDue))
 	})
 	return nil
+}
+
+// isDue reports whether a directory is a renamed one that the node has to remove during the run.
+func (a *Workload) isDue(n *world.Node, name string) bool {
+	return strings.HasSuffix(name, "-delete") && a.ExpiresOnTime() &&
+		!a.Exempts(exemption.DeleteDelay, strings.HasPrefix(name, hostile.OwnPrefix)) &&
+		!a.Exempts(exemption.RestoreWhileRunning, a.RunsOnRestoredFiles(n))
 }
 
 // findReassignment describes a reassignment that is in progress; "" if there is none.
