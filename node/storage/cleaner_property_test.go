@@ -119,6 +119,7 @@ func (m *cleanerModel) cleanSome(*rapid.T) {
 	if err := m.cleanErr; !errors.Is(err, storage.ErrBusy) && !errors.Is(err, env.ErrNoSpace) {
 		m.must(err)
 	}
+	m.rehearse()
 }
 
 func (m *cleanerModel) cleanCompletely(*rapid.T) {

@@ -37,6 +37,7 @@ type driver struct {
 	hasManifest   bool             // the log directory has a manifest
 	isPlain       bool             // only the test sets the high watermark
 	inspects      bool             // each start is compared with storage.InspectLogs
+	afterStep     func() error     // may be nil
 	manifestState
 }
 
@@ -95,6 +96,9 @@ func (d *driver) runSteps(steps int) error {
 		err := d.step()
 		if err == nil {
 			err = d.checkOffsets()
+		}
+		if err == nil && d.afterStep != nil {
+			err = d.afterStep()
 		}
 		if err != nil {
 			return fmt.Errorf("%w\n  %s", err, strings.Join(d.trace, "\n  "))
