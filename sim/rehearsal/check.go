@@ -11,6 +11,7 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/compact"
 	"odradek/node/storage/loss"
 	"odradek/node/storage/producers"
@@ -43,7 +44,9 @@ func (r *rehearsal) checkStarted() (isWhole bool, err error) {
 		return false, nil
 	}
 	mayHaveWrongSummaries := r.damage.file != "" || r.process.hadFault || r.maxStart > 0 // deleted files may be back
-	if slices.Contains(r.report.Rebuilt, segment.SummaryFile) && !mayHaveWrongSummaries {
+	// The way back to Kafka removes the recovery point before the summaries.
+	_, hadPoint := r.Disk.Cached(r.path(checkpoint.PointFile))
+	if slices.Contains(r.report.Rebuilt, segment.SummaryFile) && hadPoint && !mayHaveWrongSummaries {
 		return false, fmt.Errorf("%s does not fit the other files", segment.SummaryFile)
 	}
 	if r.Exempts(exemption.LostRecoveryPoint, r.damage.hitsPoint && r.log.Start() < r.Start) {

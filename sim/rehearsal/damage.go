@@ -24,6 +24,7 @@ type damage struct {
 	hitsRecords   bool   // or the recovery point, which says which records there are
 	hitsPoint     bool   // the recovery point may be missing, or an older one
 	needsScrub    bool   // the start does not have to notice it
+	isListed      bool   // the manifest has the size of the segment
 	isFlipped     bool   // a bit of a segment
 	isRestored    bool   // the records may be from before a truncation
 	epochsKnownTo int64  // the manifest has the leader epoch of the record before it
@@ -149,7 +150,7 @@ func (r *rehearsal) damageRecords(name string, action faults.Action) {
 	r.limitToRecorded(name)
 	r.apply(name, action)
 	if base, ok := segment.ParseFileName(name, segment.LogSuffix); ok && base < r.expected().SegmentsTo {
-		r.damage.needsScrub = r.hasListedSize()
+		r.damage.isListed, r.damage.needsScrub = true, r.hasListedSize()
 	}
 	if action == faults.Restore {
 		r.MaxEnd, r.damage.isRestored = math.MaxInt64, true
@@ -166,7 +167,7 @@ func (r *rehearsal) limitToRecorded(name string) {
 		r.damage.epochsKnownTo = listed.End
 	}
 	if strings.HasSuffix(name, segment.LogSuffix) {
-		point := pointOf(r.process.disk.Cached(r.path(checkpoint.PointFile)))
+		point := pointOf(r.process.disk.Durable(r.path(checkpoint.PointFile))) // a power cut may follow
 		end = max(end, point.Offset, point.HighWatermark)
 		r.damage.epochsKnownTo = 0 // the manifest shows an older copy of the whole log, not of one segment
 	} else {

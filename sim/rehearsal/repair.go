@@ -68,7 +68,8 @@ func (r *rehearsal) findAndRepair() (isRepaired bool, err error) {
 	}
 	listed := r.expected()
 	hasOtherSegments := listed.SegmentsTo > 0 && listed.SegmentsFrom != r.firstBase() // their size says nothing
-	if r.damage.needsScrub || hasOtherSegments || len(r.log.DamagedRanges()) > 0 {
+	hasSameSize := r.damage.isListed && r.hasListedSize()                             // a replay may have added as much as is missing
+	if r.damage.needsScrub || hasSameSize || hasOtherSegments || len(r.log.DamagedRanges()) > 0 {
 		r.note("scrub")
 		err = r.process.run(r.scrub)
 	}

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"odradek/admin"
 	"odradek/admin/diagnosis"
+	"odradek/node/meta"
 	"odradek/node/wire"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
@@ -68,6 +70,9 @@ func CheckDiagnosis(e *client.Env, o workload.Outage) error {
 		Conns:     e.NewClient("diagnosis").NodeClients,
 		Bootstrap: (faulty + 1) % len(e.Nodes),
 	}
+	unexpected := func(c *diagnosis.Cluster) []diagnosis.Problem {
+		return slices.DeleteFunc(failures(c), func(p diagnosis.Problem) bool { return isLasting(e, p) })
+	}
 	for end := e.World.Now() + diagnosisTimeout; ; e.World.RunFor(diagnosisPause) {
 		c, err := diagnosis.Collect(source)
 		switch {
@@ -76,9 +81,9 @@ func CheckDiagnosis(e *client.Env, o workload.Outage) error {
 		case err != nil:
 			err = fmt.Errorf("the cluster cannot be described: %w", err)
 		case o.Dir == 0:
-			err = checkHealthy(c)
+			err = checkHealthy(unexpected(c))
 		default:
-			err = checkOutage(c, int32(faulty)+1)
+			err = checkOutage(c, unexpected(c), int32(faulty)+1)
 		}
 		if err == nil || e.World.Now() >= end || e.World.Crash() != nil || e.World.Violation() != nil {
 			return err
@@ -90,11 +95,28 @@ func failures(c *diagnosis.Cluster) []diagnosis.Problem {
 	return slices.DeleteFunc(c.Problems(), func(p diagnosis.Problem) bool { return p.Cause == diagnosis.CauseSetting })
 }
 
-func checkHealthy(c *diagnosis.Cluster) error {
-	if all := failures(c); len(all) > 0 {
+func checkHealthy(all []diagnosis.Problem) error {
+	if len(all) > 0 {
 		return fmt.Errorf("a healthy cluster reports a problem: %s", all[0].Text)
 	}
 	return nil
+}
+
+// isLasting reports whether the faults confirm a problem that only an operator can end: a voter has lost its
+// directory, or a partition all its replicas.
+func isLasting(e *client.Env, p diagnosis.Problem) bool {
+	switch p.Cause {
+	case diagnosis.CauseLostVote:
+		return e.Nodes[p.Node-1].HasLostFiles()
+	case diagnosis.CauseNoLeader:
+		for t := range e.World.NewestImage().Topics() {
+			isLost := func(p meta.Partition) bool { return e.IsLost(&p) }
+			if strings.Contains(p.Text, t.Name) && slices.ContainsFunc(t.Partitions, isLost) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // nodeFaults are the causes that blame the process or the disk of a node.
@@ -104,9 +126,9 @@ var nodeFaults = []wire.Cause{
 
 // checkOutage returns an error if the diagnosis blames another node than the one whose disk has the outage, or if a
 // partition lacks a replica or its leader, and the diagnosis does not blame that node.
-func checkOutage(c *diagnosis.Cluster, faulty int32) error {
+func checkOutage(c *diagnosis.Cluster, all []diagnosis.Problem, faulty int32) error {
 	isNamed := false
-	for _, p := range failures(c) {
+	for _, p := range all {
 		isNodeFault := slices.Contains(nodeFaults, p.Cause)
 		if isNodeFault && p.Node != faulty {
 			return fmt.Errorf("the diagnosis blames the wrong node: not %d, but: %s", faulty, p.Text)
@@ -117,7 +139,7 @@ func checkOutage(c *diagnosis.Cluster, faulty int32) error {
 		for _, p := range t.Partitions {
 			if !isNamed && (p.LeaderID < 0 || len(p.ISR) < len(p.Replicas)) {
 				return fmt.Errorf("the diagnosis misses a fault: node %d keeps %s-%d at the ISR %v: %v",
-					faulty, admin.TopicName(t), p.Partition, p.ISR, failures(c))
+					faulty, admin.TopicName(t), p.Partition, p.ISR, all)
 			}
 		}
 	}

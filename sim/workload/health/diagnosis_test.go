@@ -27,9 +27,9 @@ func TestADiagnosisMustBlameTheNodeWithTheOutageAndNoOther(t *testing.T) {
 			t.Errorf("%v, want %s", err, want)
 		}
 	}
-	expect(checkOutage(c, 2), "misses a fault")
+	expect(checkOutage(c, failures(c), 2), "misses a fault")
 	c.Brokers[1].Storage.Dirs = []admin.LogDir{{Err: errors.New("offline")}}
-	expect(checkOutage(c, 2), "<nil>")
-	expect(checkOutage(c, 1), "blames the wrong node")
-	expect(checkHealthy(c), "reports a problem")
+	expect(checkOutage(c, failures(c), 2), "<nil>")
+	expect(checkOutage(c, failures(c), 1), "blames the wrong node")
+	expect(checkHealthy(failures(c)), "reports a problem")
 }
