@@ -74,6 +74,9 @@ func (h *rehearser) beforeStep(n *world.Node, step world.DiskStep) error {
 		x.w.Exempts(exemption.FlippedHeader, x.w.HasFlippedRecords) {
 		return nil
 	}
+	if n.IsHeld() { // a node refuses the directories of an adoption that is not finished
+		return nil
+	}
 	var candidates []*partitionState
 	for _, p := range x.inOrder {
 		isInDir := strings.Count(dir, "/") == 1 || strings.HasSuffix(dir, p.name)

@@ -11,7 +11,6 @@ import (
 
 	"odradek/node/env"
 	"odradek/node/record"
-	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/compact"
 	"odradek/node/storage/loss"
 	"odradek/node/storage/producers"
@@ -44,9 +43,7 @@ func (r *rehearsal) checkStarted() (isWhole bool, err error) {
 		return false, nil
 	}
 	mayHaveWrongSummaries := r.damage.file != "" || r.process.hadFault || r.maxStart > 0 // deleted files may be back
-	// The way back to Kafka removes the recovery point before the summaries.
-	_, hadPoint := r.Disk.Cached(r.path(checkpoint.PointFile))
-	if slices.Contains(r.report.Rebuilt, segment.SummaryFile) && hadPoint && !mayHaveWrongSummaries {
+	if slices.Contains(r.report.Rebuilt, segment.SummaryFile) && !mayHaveWrongSummaries {
 		return false, fmt.Errorf("%s does not fit the other files", segment.SummaryFile)
 	}
 	if r.Exempts(exemption.LostRecoveryPoint, r.damage.hitsPoint && r.log.Start() < r.Start) {

@@ -24,6 +24,9 @@ func (n *Node) SetAddr(listener, addr string) {
 	n.movedAddrs[listener], n.w.addrs[addr] = addr, address{n, listener}
 }
 
+// IsHeld reports whether an operator keeps the node from starting, for example to run a tool on its files.
+func (n *Node) IsHeld() bool { return n.isHeld }
+
 // RunTool starts a process with one machine on a node that is held and down. Faults hit it like any other.
 func (n *Node) RunTool(tool env.Machine) {
 	serve := n.newMachines
