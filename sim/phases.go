@@ -189,7 +189,7 @@ func (r *run) checkLatency() error {
 
 // checkDiagnosis checks that the cluster reports the outage of the run, and no other failure.
 func (r *run) checkDiagnosis() error {
-	if r.params.Small || r.w.Inspector == nil { // it has no quiet phase, or no real nodes
+	if r.params.Small || r.w.NewestImage() == nil { // it has no quiet phase, or no real nodes
 		return nil
 	}
 	return r.clients.CheckDiagnosis(r.params.Outage)

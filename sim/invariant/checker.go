@@ -117,6 +117,7 @@ func New(lossy bool) func(*world.World) world.Inspector {
 		x.overlaps = &overlaps{coverage: x.coverage}
 		x.quorum, x.transactions = newQuorumSteps(w), newTransactionSteps(x)
 		w.Store.OnChange, w.OnRestore, w.OnAdoption = x.storeChanged, x.restored, x.adopted
+		w.WorkInspector = x
 		return x
 	}
 }

@@ -2,8 +2,10 @@ package rehearsal
 
 import (
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"path"
+	"runtime/debug"
 
 	"odradek/faults"
 	"odradek/node/env"
@@ -54,7 +56,15 @@ func (p *process) planFault(rng *rand.Rand) {
 // run runs a task, and all work that it starts.
 func (p *process) run(task func(*env.Task) error) error {
 	result := errStuck
-	p.tasks.Start(p.now, p.out, task, func(_ env.Time, err error, _ *env.Outbox) { result = err })
+	withStack := func(t *env.Task) error {
+		defer func() { // a panic leaves a task without its stack
+			if value := recover(); value != nil {
+				panic(fmt.Sprintf("%v\n%s", value, debug.Stack()))
+			}
+		}()
+		return task(t)
+	}
+	p.tasks.Start(p.now, p.out, withStack, func(_ env.Time, err error, _ *env.Outbox) { result = err })
 	var queue []*env.Disk
 	for ; ; queue = queue[1:] {
 		for p.tasks.Poll(p.now, p.out) { // until no task can go on

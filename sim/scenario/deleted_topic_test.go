@@ -2,7 +2,6 @@ package scenario_test
 
 import (
 	"bytes"
-	"path"
 	"strings"
 	"testing"
 	"time"
@@ -74,7 +73,7 @@ func TestTheDelayOfABrokerThatMissedTheDeletionBeginsAtItsStart(t *testing.T) {
 // The replica leaves the manifest before its directory is renamed.
 func TestAStartFinishesAnInterruptedDeletion(t *testing.T) {
 	c := newClusterWithRecord(t)
-	c.failOnce(2, "rename:t") // the next attempt would follow after a second
+	c.failOnce(2, "rename:directory") // the next attempt would follow after a second
 	c.deleteTopic()
 	c.runFor(900 * time.Millisecond)
 	c.w.Nodes()[2].Kill()
@@ -85,14 +84,14 @@ func TestAStartFinishesAnInterruptedDeletion(t *testing.T) {
 
 func TestAStartFinishesADeletionDespiteAFault(t *testing.T) {
 	for name, inject := range map[string]func(*rackCluster){
-		"the rename fails": func(c *rackCluster) { c.failOnce(2, "rename:t") },
+		"the rename fails": func(c *rackCluster) { c.failOnce(2, "rename:directory") },
 		"the storage mark is lost": func(c *rackCluster) {
 			c.w.Nodes()[2].Disk().Do(&env.Disk{Kind: env.Remove, Path: "/data/odradek-manifest"})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newClusterWithRecord(t)
-			c.failOnce(2, "rename:t")
+			c.failOnce(2, "rename:directory")
 			c.deleteTopic()
 			c.runFor(900 * time.Millisecond)
 			c.w.Nodes()[2].Kill()
@@ -113,7 +112,7 @@ func TestAStartFinishesADeletionIfOnlyTheJournalHasTheTopicID(t *testing.T) {
 			journals[file] = bytes.Clone(data)
 		}
 	}
-	c.failOnce(2, "rename:t")
+	c.failOnce(2, "rename:directory")
 	c.deleteTopic()
 	c.runFor(900 * time.Millisecond)
 	n.PowerCut()
@@ -166,7 +165,7 @@ func TestAFullDiskDoesNotKeepFilesOfADeletedTopic(t *testing.T) {
 
 func TestADeletedTopicIsRemovedAlthoughTheFirstRenameFails(t *testing.T) {
 	c := newClusterWithRecord(t)
-	c.failOnce(1, "rename:t")
+	c.failOnce(1, "rename:directory")
 	c.deleteTopic()
 	c.runFor(3 * time.Second)
 	c.checkKept(true, true, true)
@@ -178,11 +177,7 @@ func TestADeletedTopicIsRemovedAlthoughTheFirstRemovalFails(t *testing.T) {
 	c := newClusterWithRecord(t)
 	c.deleteTopic()
 	c.runFor(time.Second)
-	for _, file := range c.w.Nodes()[1].Disk().Paths() {
-		if dir := path.Dir(file); path.Ext(file) == ".log" && strings.HasSuffix(dir, "-delete") {
-			c.failOnce(1, "remove:"+path.Ext(dir)[1:])
-		}
-	}
+	c.failOnce(1, "remove:directory")
 	c.runFor(24 * time.Second)
 	c.checkKept(false, true, false)
 	c.runFor(10 * time.Second)

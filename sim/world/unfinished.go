@@ -2,7 +2,7 @@ package world
 
 import "time"
 
-// WorkInspector is an Inspector that knows which requests and jobs of the nodes have not ended.
+// WorkInspector knows which requests and jobs of the nodes have not ended.
 type WorkInspector interface {
 	NoteUnfinished()      // remembers the present work
 	CheckFinished() error // returns an error while some of that has not ended
@@ -11,17 +11,17 @@ type WorkInspector interface {
 // finishPoll is the time between two calls of WorkInspector.CheckFinished.
 const finishPoll = 50 * time.Millisecond
 
-// NoteUnfinished lets the Inspector remember the work that the nodes have now.
+// NoteUnfinished lets the WorkInspector remember the work that the nodes have now.
 func (w *World) NoteUnfinished() {
-	if x, ok := w.Inspector.(WorkInspector); ok {
-		x.NoteUnfinished()
+	if w.WorkInspector != nil {
+		w.WorkInspector.NoteUnfinished()
 	}
 }
 
 // CheckFinished runs the world until the work of NoteUnfinished has ended. It is a violation if that takes too long.
 func (w *World) CheckFinished(timeout time.Duration) {
-	x, ok := w.Inspector.(WorkInspector)
-	if !ok || w.violation != nil {
+	x := w.WorkInspector
+	if x == nil || w.violation != nil {
 		return
 	}
 	limit := w.now + timeout

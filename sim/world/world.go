@@ -72,6 +72,8 @@ type World struct {
 	Changer Changer
 	// Inspector checks the nodes after each step. It may be nil.
 	Inspector Inspector
+	// WorkInspector is set by an Inspector that is one, so that it also works inside a recorder. It may be nil.
+	WorkInspector WorkInspector
 	// Recorder gets all messages between nodes and clients. It may be nil.
 	Recorder Recorder
 	// Store is the object store of the nodes that are configured with one.

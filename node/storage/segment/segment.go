@@ -79,7 +79,10 @@ func newEmptySegment(dir *directory, base int64, file env.FileID) *Segment {
 }
 
 // resetIndexes gives the segment empty indexes.
-func (s *Segment) resetIndexes() { s.offsetIndex, s.timeIndex = &offsetIndex{}, &timeIndex{} }
+func (s *Segment) resetIndexes() {
+	s.offsetIndex, s.timeIndex = &offsetIndex{}, &timeIndex{}
+	s.savedOffsetEntries, s.savedTimeEntries = 0, 0
+}
 
 // ApplyBatch updates the size, the timestamps and the indexes for the next batch. latest is its largest timestamp.
 func (s *Segment) ApplyBatch(b record.Batch, latest record.TimestampOffset) {

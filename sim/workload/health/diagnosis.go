@@ -107,7 +107,7 @@ func checkHealthy(all []diagnosis.Problem) error {
 func isLasting(e *client.Env, p diagnosis.Problem) bool {
 	switch p.Cause {
 	case diagnosis.CauseLostVote:
-		return e.Nodes[p.Node-1].HasLostFiles()
+		return e.Nodes[p.Node-1].HasLostFiles() || e.Nodes[p.Node-1].HadDiskFailure()
 	case diagnosis.CauseNoLeader:
 		for t := range e.World.NewestImage().Topics() {
 			isLost := func(p meta.Partition) bool { return e.IsLost(&p) }
