@@ -68,7 +68,8 @@ func (r *rehearsal) findAndRepair() (isRepaired bool, err error) {
 	}
 	listed := r.expected()
 	hasOtherSegments := listed.SegmentsTo > 0 && listed.SegmentsFrom != r.firstBase() // their size says nothing
-	hasSameSize := r.damage.isListed && r.hasListedSize()                             // a replay may have added as much as is missing
+	// A replay may have added as many bytes as are missing.
+	hasSameSize := r.damage.isListed && r.hasListedSize()
 	if r.damage.needsScrub || hasSameSize || hasOtherSegments || len(r.log.DamagedRanges()) > 0 {
 		r.note("scrub")
 		err = r.process.run(r.scrub)
