@@ -45,7 +45,7 @@ func Run(seed uint64, o RunOptions) Verdict {
 	defer func() { r.clients.Close() }()
 	v := Verdict{Seed: seed, Params: k, Plan: plan, Probes: map[string]int{}}
 	probe.Observe(func(name string) { v.Probes[name]++ })
-	defer probe.Observe(nil)
+	defer func() { probe.Observe(nil) }()
 	r.budget = campaign.NewLossBudget(w, k, r.clients)
 	w.OnFault = func(f faults.Fault) {
 		v.Faults++

@@ -94,8 +94,9 @@ func Run(rng *rand.Rand, l Log) (result Result) {
 		return Result{}
 	}
 	r.process = process{disk: l.Disk.CopyDir(rng, l.Dir), now: env.Time{Wall: l.Wall}}
-	defer probe.Observe(probe.Observe(nil)) // probes say what the nodes of a run have reached
+	observer := probe.Observe(nil) // probes say what the nodes of a run have reached
 	defer func() {
+		probe.Observe(observer)
 		if p := recover(); p != nil {
 			result.Err = fmt.Errorf("panic: %v\n%s", p, debug.Stack())
 		}
