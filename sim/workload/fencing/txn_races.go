@@ -102,8 +102,9 @@ func (m *txnModel) checkNothingOpen(t kafka.Partition) {
 	}
 	req := kmsg.NewPtrDescribeProducersRequest()
 	req.Topics = []kmsg.DescribeProducersRequestTopic{{Topic: t.Topic, Partitions: []int32{t.Index}}}
-	resp, err := m.script.Call(m.client, kafka.NodeIndex(p.Leader, 0), req)
-	if err != nil || m.Exempts(exemption.IncompleteState, m.Nodes[kafka.NodeIndex(p.Leader, 0)].WasDamaged()) {
+	leader := kafka.NodeIndex(p.Leader, 0) // the metadata may change during the call
+	resp, err := m.script.Call(m.client, leader, req)
+	if err != nil || m.Exempts(exemption.IncompleteState, m.Nodes[leader].WasDamaged()) {
 		return
 	}
 	for _, x := range resp.(*kmsg.DescribeProducersResponse).Topics[0].Partitions[0].ActiveProducers {
