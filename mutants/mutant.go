@@ -39,7 +39,7 @@ type mutant struct {
 	rule           string
 	tests          []test
 	testOutput     string
-	cpu            time.Duration // that the programs with this mutant have used
+	cpu            time.Duration // of its runs so far; a survey counts what its seeds cost without it
 }
 
 // test is a test of Go that finds a mutant.

@@ -43,11 +43,10 @@ type subject struct {
 	ownBinary string   // if it has no switch
 	isOutside bool     // the simulator does not contain its package
 
-	cpu              time.Duration // that its seeds have cost without a mutant
-	reached, changed int           // seeds that have run its code; those of them with another trace hash
-	finding          string        // of the seed that has failed
-	seed             uint64        // the last one
-	err              error         // a run has ended without a result
+	reached, changed int    // seeds that have run its code; those of them with another trace hash
+	finding          string // of the seed that has failed
+	seed             uint64 // the last one
+	err              error  // a run has ended without a result
 }
 
 func (s *subject) isOpen() bool { return s.finding == "" && s.err == nil && !s.isOutside }

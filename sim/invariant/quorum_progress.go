@@ -23,7 +23,7 @@ const maxSilentTicks = 2*10 + 1
 func (p *quorumProcess) checkMajority() error {
 	voters, heard := p.view.Voters(), 0
 	for _, v := range voters {
-		if v.ID == id(p.node) || p.progress.Ticks()-p.heardAt[v.ID] <= maxSilentTicks {
+		if v.ID == id(p.node) || p.progress.Ticks()-p.lastMessageTick[v.ID] <= maxSilentTicks {
 			heard++
 		}
 	}

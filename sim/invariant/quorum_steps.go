@@ -54,7 +54,9 @@ func (s *quorumSteps) processOf(n *world.Node, c *controller.Controller) *quorum
 		s.processes = append(s.processes, nil)
 	}
 	if s.processes[n.Index()] == nil {
-		s.processes[n.Index()] = &quorumProcess{quorumSteps: s, node: n, controller: c, heardAt: map[int32]int{}}
+		s.processes[n.Index()] = &quorumProcess{
+			quorumSteps: s, node: n, controller: c, lastMessageTick: map[int32]int{},
+		}
 		c.MetadataLog().SetMonitor(s.processes[n.Index()])
 		if n.MetadataLosses() > s.losses[n] {
 			s.losses[n] = n.MetadataLosses()
@@ -84,12 +86,12 @@ func (s *quorumSteps) recovered(chosen quorum.Position, copies []quorum.Position
 // quorumProcess is the metadata log of one process, as it was last seen. It implements metalog.Monitor.
 type quorumProcess struct {
 	*quorumSteps
-	node       *world.Node
-	controller *controller.Controller
-	view       quorum.View // zero: the log is not open
-	progress   quorum.Progress
-	replica    *models.QuorumReplica
-	heardAt    map[int32]int // the tick of the last message, by node id
+	node            *world.Node
+	controller      *controller.Controller
+	view            quorum.View // zero: the log is not open
+	progress        quorum.Progress
+	replica         *models.QuorumReplica
+	lastMessageTick map[int32]int // by node id
 }
 
 // stepped checks a step of machine 0.
@@ -139,7 +141,7 @@ func (p *quorumProcess) update() (hasChanged bool) {
 func (p *quorumProcess) open() error {
 	now := p.view.Progress()
 	p.progress = now
-	clear(p.heardAt)
+	clear(p.lastMessageTick)
 	disk := &quorumDisk{node: p.node, dir: p.view.Dir(), w: p.w}
 	p.replica = p.model.Open(modelVoter(p.view.Self()), p.view.IsVoter(), disk)
 	p.replica.SetGeneration(now.Generation)
@@ -233,7 +235,7 @@ func (p *quorumProcess) Met(m metalog.Meeting) {
 	if p.replica == nil || p.err != nil {
 		return
 	}
-	p.heardAt[m.Node] = p.progress.Ticks()
+	p.lastMessageTick[m.Node] = p.progress.Ticks()
 	own, other := m.Own.Origin, m.Position.Origin
 	p.note(p.replica.Meet(models.QuorumMeeting{
 		Position: modelPosition(m.Position), Generation: m.Position.Generation,
