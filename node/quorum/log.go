@@ -1,6 +1,7 @@
 package quorum
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -76,10 +77,12 @@ func (l *metadataLog) drained(now env.Time, out *env.Outbox) {
 	}
 }
 
-// close stops the replica, and saves and closes the log.
+// close stops the replica, and saves and closes the log. It waits for all tasks, because a replica in another role may
+// use the same files next.
 func (l *metadataLog) close(t *env.Task) error {
 	l.tasks.close()
-	return l.segments.Close(t)
+	closeErr := l.segments.Close(t)
+	return cmp.Or(l.tasks.await(t), closeErr)
 }
 
 // truncate removes the entry with this index, which begins at the offset to, and all later ones.

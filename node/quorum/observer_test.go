@@ -106,6 +106,35 @@ func (x *observerNode) randomStep(choice int) {
 	}
 }
 
+// Found by seed 69100252: the voter wrote the same checkpoint while the closed observer was still writing it.
+func TestCloseWaitsForTheSnapshot(t *testing.T) {
+	w := quorumOf(t, 1)
+	x := newObserverNode(w)
+	commit(t, w, 3)
+	for range 5 {
+		if err := x.pull(w.leader(), 1000); err != nil {
+			t.Fatal(err)
+		}
+		x.step(1000)
+	}
+	if err := x.observer.TakeSnapshot(w.now, x.out); err != nil {
+		t.Fatal(err)
+	}
+	x.collect()
+	stalled, isClosed := x.pending, false
+	x.pending = nil
+	x.tasks.Start(w.now, x.out, x.observer.Close, func(env.Time, error, *env.Outbox) { isClosed = true })
+	x.runDisk()
+	if isClosed {
+		t.Fatalf("the observer is closed while %d of its operations are pending", len(stalled))
+	}
+	x.pending = stalled
+	x.runDisk()
+	if !isClosed {
+		t.Fatal("the observer does not close")
+	}
+}
+
 func TestAnObserverBecomesAVoterInItsDirectory(t *testing.T) {
 	w := quorumOf(t, 1)
 	x := newObserverNode(w)

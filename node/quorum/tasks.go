@@ -20,6 +20,7 @@ type taskRunner struct {
 	tasks   *env.Tasks
 	owner   Owner
 	retries []func(env.Time, *env.Outbox) // start the tasks again that failed because the disk was full
+	running int                           // tasks
 	failed  error                         // the reason why the replica has stopped; nil: it runs
 }
 
@@ -28,7 +29,9 @@ func newTaskRunner(o Options) *taskRunner { return &taskRunner{tasks: o.Tasks, o
 // start runs a disk task and then calls done. If the disk is full, or the log still removes what a
 // full disk did not store, the task waits for retry. Any other error stops the replica.
 func (r *taskRunner) start(now env.Time, out *env.Outbox, job func(*env.Task) error, done func(env.Time, *env.Outbox)) {
+	r.running++
 	r.tasks.Start(now, out, job, func(now env.Time, err error, out *env.Outbox) {
+		r.running--
 		switch {
 		case errors.Is(err, env.ErrNoSpace), errors.Is(err, storage.ErrTruncating):
 			r.retries = append(r.retries, func(now env.Time, out *env.Outbox) { r.start(now, out, job, done) })
@@ -76,4 +79,9 @@ func (r *taskRunner) close() {
 	if r.failed == nil {
 		r.failed = fmt.Errorf("%w: it is closed", ErrFailed)
 	}
+}
+
+// await waits until no task runs.
+func (r *taskRunner) await(t *env.Task) error {
+	return t.Await(func() bool { return r.running == 0 })
 }
