@@ -97,7 +97,7 @@ func (w *Writer) copyTail() error {
 	var snapshot []byte
 	err = Retry(func() error {
 		known, err := l.Producers()
-		if err == nil && !known.IsEmpty() {
+		if err == nil {
 			snapshot = known.Encode(nil)
 		}
 		return err
