@@ -14,6 +14,7 @@ import (
 	"odradek/admin/diagnosis"
 	"odradek/node/meta"
 	"odradek/node/wire"
+	"odradek/sim/exemption"
 	"odradek/sim/workload"
 	"odradek/sim/workload/client"
 	"odradek/sim/world"
@@ -110,13 +111,23 @@ func isLasting(e *client.Env, p diagnosis.Problem) bool {
 		return e.Nodes[p.Node-1].HasLostFiles() || e.Nodes[p.Node-1].HadDiskFailure()
 	case diagnosis.CauseNoLeader:
 		for t := range e.World.NewestImage().Topics() {
-			isLost := func(p meta.Partition) bool { return e.IsLost(&p) }
+			isLost := func(p meta.Partition) bool { return e.IsLost(&p) || awaitsLostDisk(e, &p) }
 			if strings.Contains(p.Text, t.Name) && slices.ContainsFunc(t.Partitions, isLost) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// awaitsLostDisk reports whether a partition has no leader because its eligible replicas have lost their directories.
+// They stay eligible, since nodes cannot tell an emptied disk from one that is not mounted.
+func awaitsLostDisk(e *client.Env, p *meta.Partition) bool {
+	mayLead := func(id int32) bool {
+		return !e.Nodes[id-1].HasLostFiles() || !p.IsInOfflineDir(e.World.NewestImage().Broker(id))
+	}
+	isWaiting := p.Leader == meta.NoLeader && len(p.ELR) > 0
+	return e.Exempts(exemption.NoCopyLeft, isWaiting && !slices.ContainsFunc(p.ELR, mayLead))
 }
 
 // nodeFaults are the causes that blame the process or the disk of a node.
