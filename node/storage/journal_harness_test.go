@@ -25,6 +25,7 @@ type journalHarness struct {
 
 // harnessLog is a log, and the batches that were appended to it.
 type harnessLog struct {
+	epoch   int32 // of the leader
 	log     *storage.Log
 	opts    storage.Options
 	batches []record.Batch
@@ -111,7 +112,7 @@ func (s *journalHarness) append(b *harnessLog, size int) error {
 	}
 	v, err := record.Validate(batch, record.DefaultRules(s.now.Wall))
 	if err == nil {
-		_, err = b.log.Append(s.now, &v, 0, s.out)
+		_, err = b.log.Append(s.now, &v, b.epoch, s.out)
 	}
 	if err == nil {
 		b.batches = append(b.batches, slices.Clone(v.Batch))

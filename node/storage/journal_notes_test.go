@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"odradek/faults"
 	"odradek/node/env"
 	"odradek/node/storage/diskio"
 )
@@ -83,5 +84,32 @@ func TestDamageThatOnlyTheJournalShowsIsKnownAfterTheReplay(t *testing.T) {
 	must(t, s.start())
 	if damaged := b.log.DamagedRanges(); len(damaged) != 1 || b.log.End() != 3 {
 		t.Errorf("the log ends at %d, and has the damaged ranges %v", b.log.End(), damaged)
+	}
+}
+
+// Found by seed 69000269. The replay appended to the truncated records, which then looked like those of the leader.
+func TestAJournalIsNotReplayedIntoACopyFromBeforeATruncation(t *testing.T) {
+	for _, isCheckpointed := range []bool{false, true} {
+		s := newJournalHarness(t, 1, 1, 8192, 1000)
+		b := s.logs[0]
+		b.opts.Repairable = true
+		must(t, s.append(b, 5000))
+		s.drainAll()
+		if isCheckpointed {
+			must(t, s.run(b.log.Checkpoint, nil))
+		}
+		older := s.disk.CopyDir(s.rng, b.opts.Dir)
+		b.log.Truncate(s.now, 0, s.out, func(_ env.Time, err error, _ *env.Outbox) { must(t, err) })
+		s.drainAll()
+		b.epoch++
+		for range 2 {
+			must(t, s.append(b, 50))
+			s.drainAll()
+		}
+		s.crash()
+		s.disk.DamagePath(faults.Restore, b.opts.Dir, 0, older)
+		if err := s.start(); err == nil || !strings.Contains(err.Error(), "another leader epoch") {
+			t.Errorf("with a checkpoint: %v; the replay reports: %v", isCheckpointed, err)
+		}
 	}
 }

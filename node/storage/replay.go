@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"odradek/node/env"
+	"odradek/node/record"
 	"odradek/node/storage/journal"
 	"odradek/node/storage/loss"
 	"odradek/node/storage/recovery"
@@ -49,6 +51,11 @@ func replayOpen(t *env.Task, x *journal.Records, o Options) (recovery.Report, er
 // replayInto appends the missing batches to an open log, syncs and checkpoints it, and sets the loss
 // flag if it ends below DurableEnd.
 func replayInto(t *env.Task, x *journal.Records, l *Log, report *recovery.Report) error {
+	if l.opts.Repairable && isFromBeforeTruncation(l, x) {
+		// With the journaled records after them, no leader could see that the old ones differ from its own.
+		report.Loss = cmp.Or(report.Loss, loss.OtherEpoch)
+		return loss.WriteFlag(t, l.opts.Dir, loss.OtherEpoch)
+	}
 	if err := appendJournaled(t, x, l, report); err != nil {
 		return err
 	}
@@ -81,6 +88,15 @@ func replayInto(t *env.Task, x *journal.Records, l *Log, report *recovery.Report
 		return err
 	}
 	return nil // no checkpoint on a full disk; the segments are synced
+}
+
+// isFromBeforeTruncation reports whether the journal has a later leader epoch for one of the log's records. The files
+// of the log are then an older copy.
+func isFromBeforeTruncation(l *Log, x *journal.Records) bool {
+	return !l.segments.HasDamage() && slices.ContainsFunc(x.Batches, func(b record.Batch) bool {
+		at := b.BaseOffset()
+		return at >= max(l.Start(), l.Compacted()) && at < l.End() && l.Epochs().EpochAt(at) < b.PartitionLeaderEpoch()
+	})
 }
 
 // appendJournaled appends the batches after the log's end, up to the first gap. A gap is a large batch

@@ -49,6 +49,9 @@ type replay struct {
 	current       *segment.Segment // nil: the log has none, or is of another topic
 	position      int64            // in it, of the offset End
 	pointPosition int64            // of the recovery point, if that is in it
+
+	// The leader epochs, plus 1, of the last record before End in the segments and in the journal; 0: unknown.
+	nextEpoch, journaledNextEpoch int32
 }
 
 // run replays the log. It reports false if the log has to be recovered first.
@@ -91,7 +94,7 @@ func (r *replay) moveToPoint() bool {
 		return !r.files[compact.FileName] // a swap may have to be completed
 	}
 	p := r.Point
-	r.current, r.End = r.Segments.Before(p.Offset+1), p.Offset
+	r.current, r.End, r.nextEpoch = r.Segments.Before(p.Offset+1), p.Offset, p.NextEpoch
 	switch {
 	case r.current == nil || r.segmentBeyondPoint() != nil:
 		return false
@@ -115,6 +118,8 @@ func (r *replay) replaySegments() (bool, error) {
 			r.current, r.position, r.pointPosition = next, 0, 0
 		case r.End < max(r.Point.Offset, r.Point.HighWatermark):
 			return false, nil
+		case r.nextEpoch > 0 && r.nextEpoch < r.journaledNextEpoch:
+			return false, nil // the segments may be a copy from before a truncation
 		case b == nil:
 			return true, nil
 		case r.position > 0 && r.position == r.pointPosition:
@@ -132,7 +137,7 @@ func (r *replay) replaySegments() (bool, error) {
 // large batch was written only to its segment and was not synced.
 func (r *replay) peekBatch() record.Batch {
 	for len(r.remaining) > 0 && r.remaining[0].BaseOffset() < r.End {
-		r.remaining = r.remaining[1:]
+		r.journaledNextEpoch, r.remaining = r.remaining[0].PartitionLeaderEpoch()+1, r.remaining[1:]
 	}
 	if len(r.remaining) > 0 && r.remaining[0].BaseOffset() == r.End {
 		return r.remaining[0]
@@ -151,7 +156,7 @@ func (r *replay) rewriteIntact() error {
 		if r.peekBatch() != nil && b.CRC() == r.peekBatch().CRC() {
 			return true, r.writeBatch(r.peekBatch())
 		}
-		r.position, r.End = at+int64(len(b)), b.NextOffset()
+		r.position, r.End, r.nextEpoch = at+int64(len(b)), b.NextOffset(), b.PartitionLeaderEpoch()+1
 		return true, nil
 	})
 	return err
@@ -166,7 +171,7 @@ func (r *replay) writeBatch(b record.Batch) error {
 	if !slices.Contains(r.written, s) {
 		r.written = append(r.written, s)
 	}
-	r.position, r.End = r.position+int64(len(b)), b.NextOffset()
+	r.position, r.End, r.nextEpoch = r.position+int64(len(b)), b.NextOffset(), b.PartitionLeaderEpoch()+1
 	s.Size = max(s.Size, r.position)
 	return nil
 }
