@@ -123,7 +123,7 @@ func (c *checkpointer) save(t *env.Task) error {
 	for _, p := range captured.segments {
 		p.Segment.TouchIndexes() // its files are complete now: they can be evicted
 	}
-	if err := c.state.snapshots.RemoveOld(t); err != nil {
+	if err := c.state.snapshots.RemoveOld(t, c.state.committedEnd()); err != nil {
 		return err
 	}
 	if err := c.state.removeOldSegments(t); err != nil {

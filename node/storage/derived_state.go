@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"errors"
 	"slices"
 
 	"odradek/node/env"
@@ -27,6 +28,8 @@ type derivedState struct {
 	transactions producers.Transactions // that have ended
 	snapshots    producers.Snapshots
 	cleaner      compact.State
+
+	isSavingStart bool // a task runs saveProducersOfOld
 }
 
 // load derives the producers at the end of a recovered log, and the transactions that have ended. It reports false
@@ -148,11 +151,43 @@ func (d *derivedState) writeSnapshot(t *env.Task, start int64, known *producers.
 	return diskio.SyncDir(t, d.opts.Dir)
 }
 
-// removeOldSegments deletes the segments that end at or before the log's start. It keeps the
-// active segment, one that is being replaced, and those past the recovery point: their producers
-// are in no snapshot yet.
+// producersAtStart returns the producers of the deleted records, for a truncation that removes all others.
+func (d *derivedState) producersAtStart(t *env.Task, start int64) (*producers.State, error) {
+	known := d.producers.Before(start) // lacks those whose remembered batches are all truncated
+	saved, from, err := d.producersAt(t, start)
+	if first := d.segments.First(); err == nil && (first == nil || from >= first.Base) {
+		known.AddUnknown(saved)
+	}
+	return known, err
+}
+
+// committedEnd returns an offset below which no truncation removes records.
+func (d *derivedState) committedEnd() int64 { return max(d.offsets.highWatermark, d.segments.Start) }
+
+// saveProducersOfOld writes a snapshot at the end of segments that are about to be removed, if a truncation could
+// remove all later snapshots. Nothing would then show the producers of these segments.
+func (d *derivedState) saveProducersOfOld(t *env.Task, end int64) error {
+	if err := t.Await(func() bool { return !d.isSavingStart }); err != nil {
+		return err
+	}
+	if d.producers.IsEmpty() || d.snapshots.LatestOffset(d.committedEnd()) >= end || d.segments.First().Base >= end {
+		return nil
+	}
+	d.isSavingStart = true
+	defer func() { d.isSavingStart = false }()
+	if err := d.saveProducersAt(t, end); !errors.Is(err, env.ErrNoSpace) { // a full disk needs the removal more
+		return err
+	}
+	return nil
+}
+
+// removeOldSegments deletes the segments before segment.List.OldEnd.
 func (d *derivedState) removeOldSegments(t *env.Task) error {
-	if err := d.segments.RemoveOld(t); err != nil {
+	end := d.segments.OldEnd()
+	if err := d.saveProducersOfOld(t, end); err != nil {
+		return err
+	}
+	if err := d.segments.RemoveOld(t, end); err != nil {
 		return err
 	}
 	d.transactions.ForgetBefore(d.segments.Start)

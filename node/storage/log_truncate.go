@@ -21,8 +21,7 @@ import (
 //
 //	wait for running writes -> lower the recovery point -> lower End for readers -> truncate the files
 //
-// After a crash in between the log ends somewhere between the offset and its old end. A producer
-// all of whose last batches were removed is forgotten.
+// After a crash in between the log ends somewhere between the offset and its old end.
 func (l *Log) Truncate(now env.Time, to int64, out *env.Outbox, done func(env.Time, error, *env.Outbox)) {
 	if to >= l.offsets.end && l.CheckAppendable() == nil {
 		done(now, nil, out)
@@ -90,14 +89,14 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 	case to >= l.offsets.end:
 		return nil // a full disk has truncated it further
 	case s == nil:
-		return l.restartAt(t, to, l.state.producers.Before(to))
+		return l.truncateAll(t, to)
 	}
 	end, err := s.BatchStart(t, to)
 	switch {
 	case err != nil:
 		return err
 	case end < l.segments.Start || end == l.segments.First().Base: // the offset lies inside the first batch
-		return l.restartAt(t, l.segments.Start, l.state.producers.Before(l.segments.Start))
+		return l.truncateAll(t, l.segments.Start)
 	}
 	probe.When(s != l.segments.Active(), "storage: a truncation removes whole segments")
 	if err := l.segments.InvalidateSummaries(t, s.Base); err != nil {
@@ -117,6 +116,15 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 		return err
 	}
 	return l.jobs.stopOnError(t, l.dropTruncatedDamage(t))
+}
+
+// truncateAll removes all records, and keeps the producers of those that were deleted before start.
+func (l *Log) truncateAll(t *env.Task, start int64) error {
+	known, err := l.state.producersAtStart(t, start)
+	if err != nil {
+		return err
+	}
+	return l.restartAt(t, start, known)
 }
 
 // dropTruncatedDamage removes the ranges from the segment.DamageFile whose offsets other records are going to have.

@@ -88,6 +88,38 @@ func TestProducersOutliveACutAndTheirRecords(t *testing.T) {
 	d.checkProducerKnown(t, last)
 }
 
+// Found by seed 65430081: the log remembered only batches that were truncated, and had deleted the one before them.
+func TestAProducerOutlivesTheTruncationOfAllItsRememberedBatches(t *testing.T) {
+	for _, kept := range []int64{0, 1} { // records that are neither deleted nor truncated
+		d := newPlainDriver(t, 2)
+		follow := func(id int64, sequence int32) record.Batch {
+			b := idempotent(t, id, sequence, d.log.End())
+			must(t, d.log.AppendFollower(d.now, b, d.out))
+			d.log.Drained(d.now, d.out)
+			d.runUntilIdle()
+			return b
+		}
+		last := follow(7, 0)
+		d.config.SegmentBytes = d.log.Size()
+		follow(8, 0) // begins a segment
+		d.config.SegmentBytes = 1 << 20
+		checkpointBatches := func(from int32) {
+			for i := range int32(5) {
+				follow(7, from+i)
+				must(t, d.run(d.log.Checkpoint, nil))
+			}
+		}
+		checkpointBatches(1)
+		d.truncateAndWait(t, d.log.Retention().AdvanceStart, 1)
+		checkpointBatches(6)
+		if files := d.logFiles(); len(files) != 1 {
+			t.Fatalf("the segments are %v", files)
+		}
+		d.truncateAndWait(t, d.log.Truncate, 1+kept)
+		d.checkProducerKnown(t, last)
+	}
+}
+
 // The disk may have space for a recovery point, but not for a snapshot.
 func TestALogIsNotCutWhileADiskHasNoRoomForItsProducers(t *testing.T) {
 	d, last := newLogWithOldProducer(t)

@@ -62,12 +62,24 @@ func (s *Snapshots) Latest(t *env.Task, end int64, purged func() int64) (p *Stat
 	return New(), 0, nil
 }
 
-// RemoveOld removes all snapshots except the latest two.
-func (s *Snapshots) RemoveOld(t *env.Task) error {
-	for len(s.offsets) > keptSnapshots {
-		oldest := s.offsets[0]
-		s.offsets = s.offsets[1:]
-		if err := diskio.Remove(t, s.Dir, SnapshotName(oldest)); err != nil {
+// LatestOffset returns the offset of the latest snapshot at or below end, or 0.
+func (s *Snapshots) LatestOffset(end int64) int64 {
+	if i, _ := slices.BinarySearch(s.offsets, end+1); i > 0 {
+		return s.offsets[i-1]
+	}
+	return 0
+}
+
+// RemoveOld removes all snapshots except the latest two, and the latest one that no truncation can remove, because it
+// is at or below the offset committed.
+func (s *Snapshots) RemoveOld(t *env.Task, committed int64) error {
+	kept := s.LatestOffset(committed)
+	for _, offset := range slices.Clone(s.offsets[:max(len(s.offsets)-keptSnapshots, 0)]) {
+		if offset == kept {
+			continue
+		}
+		s.offsets = slices.DeleteFunc(s.offsets, func(x int64) bool { return x == offset })
+		if err := diskio.Remove(t, s.Dir, SnapshotName(offset)); err != nil {
 			return err
 		}
 	}

@@ -39,7 +39,7 @@ func (a applier) apply(r row, f finding) error {
 		a.changed = true
 		return diskio.Remove(a.t, a.Dir, f.name)
 	case removeOldest:
-		return a.Segments.RemoveOld(a.t)
+		return a.Segments.RemoveOld(a.t, a.Segments.OldEnd())
 	case removeLater:
 		return a.removeAfter(f.segment)
 	case rebuildFile:

@@ -93,10 +93,18 @@ func (l *List) RemoveLast(t *env.Task) error {
 	return s.remove(t)
 }
 
-// RemoveOld deletes the segments that end at or before Start. It keeps the active segment, one that is being
-// replaced, and those past the recovery point: their producers are in no snapshot yet.
-func (l *List) RemoveOld(t *env.Task) error {
-	for len(l.segments) > 1 && l.segments[1].Base <= min(l.Start, l.dir.Point.Offset) && !l.First().Replacing {
+// OldEnd returns where the segments end that are before Start, or 0 if there are none. The active segment does not
+// count, nor do those past the recovery point: their producers are in no snapshot yet.
+func (l *List) OldEnd() int64 {
+	if s := l.Before(min(l.Start, l.dir.Point.Offset) + 1); s != nil && s != l.First() {
+		return s.Base
+	}
+	return 0
+}
+
+// RemoveOld deletes the segments before a result of OldEnd. It stops at one that is being replaced.
+func (l *List) RemoveOld(t *env.Task, end int64) error {
+	for len(l.segments) > 1 && l.segments[1].Base <= end && !l.First().Replacing {
 		s := l.First()
 		l.assertDeletable(s)
 		l.segments = l.segments[1:]
