@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"io"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -36,14 +37,22 @@ type RunOptions struct {
 
 // Run runs one seed: a workload with faults, then without, then a read of all records. It
 // returns what the checkers found in the history of the clients.
-func Run(seed uint64, o RunOptions) Verdict {
+func Run(seed uint64, o RunOptions) (v Verdict) {
 	k, plan := o.inputOf(seed)
 	r := &run{params: k.BeforeAdoption(), plan: plan}
 	w := o.newWorld(seed, &r.params)
 	defer w.Close()
 	r.w, r.clients = w, driver.NewDriver(w, k.Workload, k.Conditions(), plan)
 	defer func() { r.clients.Close() }()
-	v := Verdict{Seed: seed, Params: k, Plan: plan, Probes: map[string]int{}}
+	v = Verdict{Seed: seed, Params: k, Plan: plan, Probes: map[string]int{}}
+	defer func() {
+		if o.Params != nil {
+			return // they may be invalid, which the caller reports
+		}
+		if p := recover(); p != nil { // a sweep goes on with the next seed
+			v.Outcome, v.Reason = Crashed, fmt.Sprintf("panic in a client or a check: %v\n%s", p, debug.Stack())
+		}
+	}()
 	probe.Observe(func(name string) { v.Probes[name]++ })
 	defer func() { probe.Observe(nil) }()
 	r.budget = campaign.NewLossBudget(w, k, r.clients)

@@ -3,8 +3,11 @@ package sim_test
 import (
 	"flag"
 	"os"
+	"strings"
 	"testing"
+	"time"
 
+	"odradek/faults"
 	"odradek/sim"
 	"odradek/sim/invariant"
 	"odradek/sim/production"
@@ -44,5 +47,15 @@ func TestSeedsUnderFaultsShowNothingWrong(t *testing.T) {
 		} else {
 			t.Logf("seed %d %016x %v %d steps: %v", v.Seed, v.Hash, v.VirtualTime, v.Steps, v.Result)
 		}
+	}
+}
+
+func TestAPanicOfACheckIsAFailureOfItsSeed(t *testing.T) {
+	o := sim.RunOptions{New: production.New, Plan: faults.Plan{}, NewInspector: func(w *world.World) world.Inspector {
+		w.After(time.Second, func() { panic("a bug in a check") })
+		return nil
+	}}
+	if v := sim.Run(1, o); !v.IsFailure() || !strings.Contains(v.Reason, "a bug in a check") {
+		t.Errorf("the run ends with %v: %s", v.Outcome, v.Reason)
 	}
 }

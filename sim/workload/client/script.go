@@ -1,7 +1,9 @@
 package client
 
 import (
+	"fmt"
 	"iter"
+	"runtime/debug"
 	"slices"
 	"time"
 
@@ -29,7 +31,7 @@ func (e *Env) StartScript(body func(*Script)) *Script {
 	s.next, s.stop = iter.Pull(func(yield func(struct{}) bool) {
 		defer func() {
 			if value := recover(); value != nil && value != (scriptStopped{}) {
-				panic(value)
+				panic(fmt.Sprintf("%v\n%s", value, debug.Stack())) // the caller has another stack
 			}
 		}()
 		s.yield = yield
