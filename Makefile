@@ -204,6 +204,16 @@ VERSION ?= $(patsubst v%,%,$(shell git describe --tags --match 'v[0-9]*' --dirty
 image:
 	$(or $(ENGINE),docker) build -f Containerfile --build-arg VERSION=$(VERSION) -t $(or $(IMAGE),odradek) .
 
+# The gate of a release: all checks, and then 20,000 new seeds without an alarm. It takes many hours.
+# After an interruption the same command continues. See docs/internals/testing.md.
+.PHONY: qualify mutants-found
+qualify:
+	GO=$(GO) .ci/qualify lint test verify streams-test streams-verify streams-interop race prove tla crash \
+		mutants-found maelstrom interop kafkatest-clients deploy-test
+
+mutants-found:
+	$(GO) run ./mutants
+
 # Builds binaries for Linux and macOS, and Debian packages, into dist. See deploy/release.sh.
 release:
 	GO=$(GO) VERSION=$(VERSION) deploy/release.sh

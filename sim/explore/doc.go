@@ -3,6 +3,7 @@
 //
 //	go run ./sim/explore run TIME                          what `make explore` does
 //	go run ./sim/explore add COMMIT RESULTS.json [FLAGS]   records a sweep with --keep-going --json, and these flags
+//	go run ./sim/explore gate                              the seeds of `make qualify`; it can be resumed
 //	go run ./sim/explore plot                              draws the plot again, after the record was edited
 //
 // Each sweep is a process of bin/odradek, and becomes a line of the record:

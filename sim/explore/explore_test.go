@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
@@ -61,12 +62,36 @@ func TestABlockWithARecordedSeedIsNotUsed(t *testing.T) {
 	const first = firstBlock * blockSize
 	lines := []line{{}, {seeds: sweep.Range{First: first + blockSize - 1, End: first + blockSize + 1}}}
 	draws := uint64(0)
-	got := unusedRange(lines, func(uint64) uint64 {
+	got := unusedRange(lines, firstBlock, func(uint64) uint64 {
 		draws++
 		return draws - 1
 	})
 	if got.First != first+2*blockSize {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestTheGateCountsOnlyItsOwnSeedsOfThePresentCode(t *testing.T) {
+	gate := func(commit string, runs int, alarms ...string) line {
+		return line{commit: commit, runs: runs, alarms: alarms, seeds: sweep.Range{First: firstGateBlock * blockSize}}
+	}
+	for want, lines := range map[string][]line{
+		"more seeds":            {gate("old", 30000), {commit: "present", runs: 30000}, gate("present", 19999)},
+		"20000 new seeds":       {gate("old", 5, "1"), gate("present", 19999), gate("present", 1)},
+		"alarms of the seeds 2": {gate("old", maxGateSeeds), gate("present", 5, "2"), gate("present", 20000)},
+		"last 25000 had 1 alarms": {
+			gate("released", 7), gate("old", 75000, "1"), gate("old", 15000, "2"), gate("present", 10000),
+		},
+		"more seeds ": {gate("released", maxGateSeeds)},
+	} {
+		is := func(name string) func(string) bool { return func(commit string) bool { return commit == name } }
+		got, err := readGate(lines, is("released"), is("present")).verdict()
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(cmp.Or(got, "more seeds "), want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

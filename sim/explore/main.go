@@ -17,6 +17,7 @@ const (
 
 const usage = `usage: go run ./sim/explore run TIME, where TIME is such as 90s, 30m or 2h
        go run ./sim/explore add COMMIT RESULTS.json [FLAGS OF THE SWEEP]
+       go run ./sim/explore gate
        go run ./sim/explore plot`
 
 func main() {
@@ -27,15 +28,17 @@ func main() {
 }
 
 func run(args []string) error {
+	// Ctrl-C also reaches the sweep, which then writes its results.
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
 	switch {
+	case len(args) == 1 && args[0] == "gate":
+		return runGate(ctx)
 	case len(args) == 2 && args[0] == "run":
 		length, err := time.ParseDuration(args[1])
 		if err != nil || length <= 0 {
 			break
 		}
-		// Ctrl-C also reaches the sweep, which then writes its results.
-		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-		defer stop()
 		return explore(ctx, length)
 	case len(args) >= 3 && args[0] == "add":
 		results, err := readResults(args[2])

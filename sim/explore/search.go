@@ -44,12 +44,19 @@ func explore(ctx context.Context, length time.Duration) error {
 		return err
 	}
 	probes := sweep.NewProbeCounts()
-	failures := runSweep(commit, length/100*percentForDefault, nil, probes)
+	runNew := func(length time.Duration, flags []string) []string {
+		lines, err := readRecord(recordFile)
+		if err != nil {
+			return []string{err.Error()}
+		}
+		return runSweep(commit, unusedRange(lines, firstBlock, rand.Uint64N), length, flags, probes)
+	}
+	failures := runNew(length/100*percentForDefault, nil)
 	others := otherSweeps()
 	each := length / 100 * (100 - percentForDefault - percentForProperties) / time.Duration(len(others))
 	for _, flags := range others {
 		if ctx.Err() == nil {
-			failures = append(failures, runSweep(commit, each, flags, probes)...)
+			failures = append(failures, runNew(each, flags)...)
 		}
 	}
 	if length >= timeForAllProbes && ctx.Err() == nil {
@@ -81,12 +88,9 @@ func currentCommit() (string, error) {
 
 // runSweep runs new seeds for some time, records them, and adds their counts to probes. It returns the commands that
 // repeat the failures.
-func runSweep(commit string, length time.Duration, flags []string, probes sweep.ProbeCounts) (failures []string) {
-	lines, err := readRecord(recordFile)
-	if err != nil {
-		return []string{err.Error()}
-	}
-	seeds := unusedRange(lines, rand.Uint64N)
+func runSweep(
+	commit string, seeds sweep.Range, length time.Duration, flags []string, probes sweep.ProbeCounts,
+) (failures []string) {
 	file := filepath.Join("bin", fmt.Sprintf("explore-%d.json", seeds.First))
 	defer os.Remove(file)
 	args := []string{"sim", "--seeds", fmt.Sprintf("%d..%d", seeds.First, seeds.End), "--for", length.String()}
@@ -117,18 +121,21 @@ func runSweep(commit string, length time.Duration, flags []string, probes sweep.
 	return failures
 }
 
-// A sweep gets one of 90 million blocks of seeds. They have 14 digits, far above those that people choose.
+// A sweep gets one of 90 million blocks of seeds. They have 14 digits, far above those that people choose. Those of
+// the gate have 15.
 const (
 	blockSize  = 1_000_000
 	firstBlock = 10_000_000
 	blocks     = 90_000_000
+
+	firstGateBlock = firstBlock + blocks
 )
 
 // unusedRange returns a block of which the record has no seed. It is drawn at random, because the record lacks the
 // sweeps that run elsewhere at the same time, or were never committed. The next free block would be theirs, too.
-func unusedRange(lines []line, randomBelow func(n uint64) uint64) sweep.Range {
+func unusedRange(lines []line, lowest uint64, randomBelow func(n uint64) uint64) sweep.Range {
 	for {
-		first := (firstBlock + randomBelow(blocks)) * blockSize
+		first := (lowest + randomBelow(blocks)) * blockSize
 		block := sweep.Range{First: first, End: first + blockSize}
 		if !slices.ContainsFunc(lines, func(l line) bool { return overlap(l.seeds, block) }) {
 			return block
