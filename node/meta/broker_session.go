@@ -97,6 +97,20 @@ func (c *Controller) NextExpiry() (at time.Duration, ok bool) {
 	return at, ok
 }
 
+// CountSessions returns how many brokers are in service, and how many of them have a session that can expire. It leaves
+// out the broker of the controller's own node, see RegisterStandalone.
+func (c *Controller) CountSessions(own int32) (sessions, brokers int) {
+	for b := range c.image.Brokers() {
+		if b.Active() && b.ID != own {
+			brokers++
+			if c.sessions.find(b.ID, b.Epoch) != nil {
+				sessions++
+			}
+		}
+	}
+	return sessions, brokers
+}
+
 // Expire fences the brokers whose sessions have expired, all in one decision (KIP-631).
 func (c *Controller) Expire(now time.Duration) []Record {
 	var expired []int32

@@ -206,6 +206,9 @@ func (l *Leader) Tick(now env.Time) {
 	} else {
 		l.shrinkISR(now)
 	}
+	if l.pending == nil {
+		l.local.observer.CheckedLag(now.Mono, l.maxLag)
+	}
 	if len(l.local.state.ISR) < len(l.local.state.Replicas) && l.pending == nil {
 		l.watchers.followers.notify() // a follower may join with its next fetch
 	}

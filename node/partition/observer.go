@@ -1,6 +1,10 @@
 package partition
 
-import "odradek/node/record"
+import (
+	"time"
+
+	"odradek/node/record"
+)
 
 // Observer is notified of each step of replication that a replica takes. The simulator compares these steps with the
 // model of the proof. An Observer may read the replica, and must not change it.
@@ -22,6 +26,8 @@ type Observer interface {
 	CountsFetch(FollowerFetchRequest)
 	// Proposes is called with the replica that a new proposal would add to the ISR, or -1.
 	Proposes(joining int32)
+	// CheckedLag is called when a leader has searched for followers that lag, and has proposed no change.
+	CheckedLag(now, maxLag time.Duration)
 	// HandlesResponse is called with the result of the last attempt of the pending proposal.
 	HandlesResponse(error)
 
@@ -47,6 +53,7 @@ func (noObserver) Wrote(record.Batch)                      {}
 func (noObserver) ComparedLogs(int32, FollowerFetchResult) {}
 func (noObserver) CountsFetch(FollowerFetchRequest)        {}
 func (noObserver) Proposes(int32)                          {}
+func (noObserver) CheckedLag(_, _ time.Duration)           {}
 func (noObserver) HandlesResponse(error)                   {}
 func (noObserver) Fetches()                                {}
 func (noObserver) Appended(int64, int32)                   {}

@@ -21,6 +21,8 @@ const (
 	Purges      = "log without expired tombstones checked"
 	Rehearsals  = "start rehearsed"
 
+	MetadataRehearsals = "start of the metadata log rehearsed"
+
 	UncleanElections = "leader elected uncleanly"
 	UncleanLosses    = "committed records lost by an unclean election"
 

@@ -66,6 +66,14 @@ func (s *quorumSteps) processOf(n *world.Node, c *controller.Controller) *quorum
 	return s.processes[n.Index()]
 }
 
+// viewOf returns the metadata log of a node's process, if that is open.
+func (s *quorumSteps) viewOf(n *world.Node) (view quorum.View, isOpen bool) {
+	if s != nil && n.Index() < len(s.processes) && s.processes[n.Index()] != nil {
+		view = s.processes[n.Index()].controller.MetadataLog().View()
+	}
+	return view, view != quorum.View{}
+}
+
 // processEnded checks the last step of a process, which a fault may have ended before all its effects.
 func (s *quorumSteps) processEnded(n *world.Node) {
 	if s != nil && n.Index() < len(s.processes) && s.processes[n.Index()] != nil {

@@ -2,12 +2,15 @@ package invariant
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"strings"
 
 	"odradek/node/env"
+	"odradek/node/logdir"
 	"odradek/node/record"
 	"odradek/node/replicas"
 	"odradek/node/storage"
@@ -77,6 +80,9 @@ func (h *rehearser) beforeStep(n *world.Node, step world.DiskStep) error {
 	if n.IsHeld() { // a node refuses the directories of an adoption that is not finished
 		return nil
 	}
+	if path.Base(dir) == logdir.MetadataLog {
+		return h.rehearseMetadata(n, dir)
+	}
 	var candidates []*partitionState
 	for _, p := range x.inOrder {
 		isInDir := strings.Count(dir, "/") == 1 || strings.HasSuffix(dir, p.name)
@@ -89,6 +95,23 @@ func (h *rehearser) beforeStep(n *world.Node, step world.DiskStep) error {
 		return nil
 	}
 	return h.rehearse(n, world.OneOf(h.rng, candidates...))
+}
+
+// rehearseMetadata rehearses the start of a node's metadata log, if that is open.
+func (h *rehearser) rehearseMetadata(n *world.Node, dir string) error {
+	x := h.checker
+	live, isOpen := x.quorum.viewOf(n)
+	if !isOpen || live.Dir() != dir ||
+		x.w.Exempts(exemption.LostMetadata, x.w.LosesMetadata || n.MetadataLosses() > 0) {
+		return nil
+	}
+	result := rehearsal.RunMetadata(h.rng, n.Disk(), live, x.w.Knobs)
+	h.spent += result.Work
+	x.count(MetadataRehearsals, true)
+	if result.Err != nil {
+		return fmt.Errorf("rehearsal-failed: on a copy of the metadata log of node %d: %w", id(n), result.Err)
+	}
+	return nil
 }
 
 // isDue counts a step in a directory, and reports whether it is chosen.

@@ -129,7 +129,7 @@ func (o shardObserver) AddsReplica(key meta.PartitionKey, p *partition.Partition
 		p.SetObserver(&replicaObserver{
 			node: o.node, partition: p, model: m, replica: m.NewReplica(id(o.node)),
 			onWrite: o.checker.transactions.monitor(partitionKey{key.Topic, key.Index}),
-			starts:  map[int32]int64{},
+			starts:  map[int32]int64{}, lags: map[int32]followerLag{},
 			onRule: func(name, format string, args ...any) {
 				x := o.checker
 				x.brokenRule = cmp.Or(

@@ -1,6 +1,8 @@
 package invariant
 
 import (
+	"time"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"odradek/models/replication"
@@ -18,7 +20,8 @@ type replicaObserver struct {
 	onWrite   func(record.Batch)
 	epochs    replication.Epochs // reused by each step
 
-	starts map[int32]int64                        // of the logs of followers, in their last fetches
+	starts map[int32]int64 // of the logs of followers, in their last fetches
+	lags   map[int32]followerLag
 	onRule func(name, format string, args ...any) // gets a violation that the model does not know
 }
 
@@ -96,6 +99,9 @@ func (o *replicaObserver) ComparedLogs(lastEpoch int32, result partition.Followe
 func (o *replicaObserver) CountsFetch(x partition.FollowerFetchRequest) {
 	fetch := replication.Fetch{BrokerEpoch: x.BrokerEpoch, Offset: x.Offset, LastEpoch: x.LastEpoch}
 	o.starts[x.Replica] = x.LogStart
+	if epoch := o.partition.State().LeaderEpoch; o.lags[x.Replica].position != (epochOffset{epoch, x.Offset}) {
+		o.lags[x.Replica] = followerLag{position: epochOffset{epoch, x.Offset}}
+	}
 	o.replica.HandleFetch(o.beginStep(), x.Replica, fetch, o.knownEpoch(x.Replica))
 }
 
@@ -109,6 +115,39 @@ func (o *replicaObserver) Proposes(joining int32) {
 			joining, o.starts[joining], start)
 	}
 	o.replica.Expand(o.beginStep(), joining, o.knownEpoch(joining))
+}
+
+// followerLag is how far a follower has got, and since when its leader has had more.
+type followerLag struct {
+	position epochOffset // of its last fetch
+	isBehind bool
+	since    time.Duration // on the leader's monotonic clock
+}
+
+type epochOffset struct {
+	leaderEpoch int32
+	offset      int64
+}
+
+// CheckedLag checks that the ISR has no follower that has lacked a record for longer than maxLag, and got nothing.
+func (o *replicaObserver) CheckedLag(now, maxLag time.Duration) {
+	s := o.partition.State()
+	for _, follower := range s.ISR {
+		lag := o.lags[follower]
+		if lag.position.leaderEpoch != s.LeaderEpoch {
+			lag = followerLag{position: epochOffset{leaderEpoch: s.LeaderEpoch}}
+		}
+		switch {
+		case follower == id(o.node) || lag.position.offset >= o.partition.Log().Written():
+			lag.isBehind = false
+		case !lag.isBehind:
+			lag.isBehind, lag.since = true, now
+		case now-lag.since > maxLag:
+			o.onRule("lagging-follower-stays", "broker %d has been at offset %d for %v, and is still in the ISR",
+				follower, lag.position.offset, now-lag.since)
+		}
+		o.lags[follower] = lag
+	}
 }
 
 func (o *replicaObserver) HandlesResponse(err error) {

@@ -40,7 +40,7 @@ func (x *Checker) checkController(n *world.Node, m env.Machine) error {
 		}
 	}
 	x.controllers = append(x.controllers, self)
-	return nil
+	return x.takeInventory(n).err // the next heartbeats would hide what the new role has left out
 }
 
 // checkLeadersAreUnfenced checks that the leader of each partition is a registered broker that is not fenced.

@@ -67,6 +67,9 @@ func (x *Checker) checkRemote(n *world.Node, p *partitionState, l *meta.RemoteLo
 		return nil
 	}
 	x.count(Uploads, l.List.End > v.newest.List.End)
+	if l.Kind == meta.Tiered && v.newest.Kind == meta.Tiered && l.Start < v.newest.Start && !p.mayLoseCommitted {
+		return p.violation("log-start-fell", "the remote log began at %d, and begins at %d", v.newest.Start, l.Start)
+	}
 	v.newest = *l
 	if l.Kind == meta.Tiered {
 		v.deletable = max(v.deletable, l.Start)

@@ -15,6 +15,7 @@
 //	damage.go      damages a file, and says how much of that the log must notice
 //	repair.go      lets the log find damaged records, and repairs them
 //	use.go         appends, truncates, deletes, compacts and closes
+//	metadata.go    the same for the metadata log, without damage and use
 //	check.go       compares the opened log with the running one, and with its own batches
 //
 // Package invariant decides when to rehearse.

@@ -305,6 +305,9 @@ func (c *modelClient) probeMembership(g *modelGroup) {
 	case n <= 1:
 		m.epoch++
 		c.expectRefusal(g, "in a future epoch", g.requestOf(&m), wrongEpoch...)
+	case n == 2 && m.isClassic && m.epoch > 0 && (!g.isConsumer || c.OneIn(2)):
+		m.epoch--
+		c.expectRefusal(g, "in an old generation", g.requestOf(&m), wrongEpoch...)
 	case n == 2 && g.isConsumer:
 		req := newOffsetFetch([]*modelGroup{g}, nil, 9)
 		req.Groups[0].MemberID, req.Groups[0].MemberEpoch = &m.id, m.epoch-1

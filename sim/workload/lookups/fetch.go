@@ -242,7 +242,7 @@ func (f *replicaFetcher) checkPartition(p *sessionPartition, room int, isFirst b
 // checkBatches returns what is wrong with the batches of a partition, or "". Only the first batch of a response may
 // exceed the size limit (KIP-74).
 func (f *replicaFetcher) checkBatches(p *sessionPartition, maxBytes int, isFirst bool) string {
-	data, next := p.got.RecordBatches, p.sent.FetchOffset
+	data, next, filter := p.got.RecordBatches, p.sent.FetchOffset, kafka.NewAbortedFilter(&p.got)
 	for b, err := range record.Batches(data) {
 		if err != nil || record.Check(b) != nil { // cut off by the size limit, or damaged
 			break
@@ -257,10 +257,25 @@ func (f *replicaFetcher) checkBatches(p *sessionPartition, maxBytes int, isFirst
 				b.BaseOffset(), next, f.limit(p))
 		}
 		f.noteBatch(f.client.Name, p.Partition, b, f.compressor)
+		if isRemoved := filter.Removes(b); f.request.IsolationLevel == 1 && b.IsTransactional() && !b.IsControl() {
+			f.checkAborted(p, b.BaseOffset(), isRemoved)
+		}
 		next = b.NextOffset()
 	}
 	p.next = next
 	return ""
+}
+
+// checkAborted checks, when the log is known, that a response has listed the transaction of a batch as aborted if and
+// only if its marker says so. Unlike consumers, this client also begins to read in the middle of transactions.
+func (f *replicaFetcher) checkAborted(p *sessionPartition, offset int64, isListed bool) {
+	at, from, node := p.Partition, p.sent.FetchOffset, f.node+1
+	f.checks = append(f.checks, func() {
+		if marker, isKnown := f.knownLogs[at].markerOf(offset); isKnown && (marker == record.Abort) != isListed {
+			f.ReportError("a fetch of offset %d of %v from node %d lists the batch at %d as aborted: %t; "+
+				"its marker says the opposite", from, at.ForChecker(), node, offset, isListed)
+		}
+	})
 }
 
 // checkProgress returns what the node has withheld from the session, or "". A partition that is not in a response has

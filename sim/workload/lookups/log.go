@@ -84,6 +84,17 @@ func (l knownLog) before(end int64) knownLog {
 	return l[first:last]
 }
 
+// markerOf returns the type of the marker that ends the transaction of a batch, if all batches up to it are known.
+func (l knownLog) markerOf(offset int64) (t record.ControlType, isKnown bool) {
+	l = l[l.index(offset):]
+	for i := 1; i < len(l) && l[i].BaseOffset() == l[i-1].NextOffset(); i++ {
+		if t, _, isMarker := record.ReadMarkerBatch(l[i].Batch); isMarker && l[i].ProducerID() == l[0].ProducerID() {
+			return t, true
+		}
+	}
+	return t, false
+}
+
 // maxLastStable returns the largest last stable offset of a replica with this start and high watermark.
 func (l knownLog) maxLastStable(start, highWatermark int64) int64 {
 	limit, hasEnded := highWatermark, map[int64]bool{}
