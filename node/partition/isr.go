@@ -40,15 +40,22 @@ func (l *Leader) isEligible(f *progress) bool {
 	return active && epoch == f.brokerEpoch
 }
 
-// expandISR proposes to add a follower to the ISR if it has reached the high watermark and the
-// start of this leader epoch. It must also have deleted what the leader has deleted: as a leader it
-// would bring these records back.
+// distanceToISR returns how many records a follower has to fetch and to delete before it may join the ISR. It must
+// reach the high watermark and the start of this leader epoch. It must also have deleted what the leader has deleted:
+// as a leader it would bring these records back.
+func (l *Leader) distanceToISR(f *progress) (missing, undeleted int64) {
+	missing = max(l.local.highWatermark, l.epochStart) - f.durableEnd
+	undeleted = l.local.log.Start() - f.logStart
+	return max(missing, 0), max(undeleted, 0)
+}
+
+// expandISR proposes to add a follower to the ISR if nothing keeps it out.
 func (l *Leader) expandISR(f *progress) {
 	if l.pending != nil || slices.Contains(l.local.state.ISR, f.id) {
 		return
 	}
-	hasDeleted := f.logStart >= l.local.log.Start()
-	if hasDeleted && f.durableEnd >= max(l.local.highWatermark, l.epochStart) && l.isEligible(f) {
+	missing, undeleted := l.distanceToISR(f)
+	if missing == 0 && undeleted == 0 && l.isEligible(f) {
 		l.proposeISR(append(slices.Clone(l.local.state.ISR), f.id), f.id)
 	}
 }

@@ -77,7 +77,6 @@ func (l *Leader) DescribeJoin(now env.Time, id int32) (s JoinStatus) {
 	if silence := now.Mono - f.lastFetch; silence > l.maxLag {
 		s.Silence = silence
 	}
-	s.Missing = max(max(l.local.highWatermark, l.epochStart)-f.durableEnd, 0)
-	s.Undeleted = max(l.local.log.Start()-f.logStart, 0)
+	s.Missing, s.Undeleted = l.distanceToISR(f)
 	return s
 }
