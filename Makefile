@@ -1,7 +1,6 @@
 # `make run` and `make test` need nothing but Go.
 
 GO ?= go
-comma := ,
 
 .PHONY: run build demo docs test verify verify-tests verify-seeds explore determinism hashes lint race oracle transcripts sim speed mutants fuzz bench interop failover maelstrom tla tla-full tla-traces tla-mutants bench-full
 
@@ -261,19 +260,19 @@ fuzz:
 		done || exit 1; \
 	done
 
-# Measures a single broker, then a cluster of three, in one short round. Profiles are written to
-# bin/profiles. PEER=kafka,kafka-fsync also measures Apache Kafka, with default settings and with
-# an fsync before each acknowledgement (needs Java and Maven Central). BROKER=host:port measures
-# only that broker. ARGS: more flags.
+# Measures the broker in one short round, without the measurements that need other programs. Profiles
+# are written to bin/profiles. PEER=kafka,kafka-fsync also measures Apache Kafka, with default settings
+# and with an fsync before each acknowledgement (needs Java and Maven Central). ARGS: more flags.
 bench: build
 	$(GO) test ./node/access -run '^$$' -bench Decide
-	$(GO) run ./bench -peer "$(PEER)" -broker "$(BROKER)" -profiles bin/profiles -json bin/bench.json $(ARGS)
+	$(GO) run ./bench -peer "$(PEER)" -skip '^(Java|librdkafka|streams)' -profiles bin/profiles $(ARGS)
 
-# Writes docs/evaluate/performance.json, its page and its plot: medians of five rounds, beside Apache Kafka.
-# Needs 30 GB of disk space, and 70 GB more for the log of 50 GB. Takes more than an hour.
+# Updates docs/evaluate/performance.json, its page and the table in README.md after each measurement, and
+# skips those of the last day. Needs 25 GB of disk space and two and a half hours. ARGS=-summary measures
+# only the first table of the page, in half an hour.
 bench-full: build
-	$(GO) run ./bench -peer "$(if $(PEER),$(PEER),kafka$(comma)kafka-fsync)" -rounds 5 -length 4s -grow 1,10,50 -compact 10000000 \
-		-profiles bin/profiles -json docs/evaluate/performance.json -page docs/evaluate/performance.md $(ARGS)
+	$(GO) run ./bench -peer kafka,kafka-fsync -rounds 3 -length 20s -publish -keep 24h \
+		-compact 10000000 -queue 10000000 -tiered 2000 $(ARGS)
 
 # Measures how long a producer is blocked when the partition's leader is killed, shut down or
 # suspended, in a cluster of three nodes. ARGS: more flags, such as "-rounds 5 -set

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -11,11 +12,13 @@ import (
 	"odradek/node/record"
 )
 
-var compactionPlan = []separateMeasurement{
-	{"compaction speed", 1, nil, (*options).measureCleaner},
-	{"compaction at 50 MB/s", 1, map[string]string{"log.cleaner.io.max.bytes.per.second": "50000000"},
-		(*options).measureLatencyWhileCleaning},
-	{"compaction of offsets", 3, offsetsProperties, (*options).measureCoordinatorLoad},
+var throttledCleaner = map[string]string{"log.cleaner.io.max.bytes.per.second": "50000000"}
+
+// cleanerProperties returns properties with which a cleaning starts soon, and more.
+func cleanerProperties(more map[string]string) map[string]string {
+	all := map[string]string{"log.cleaner.backoff.ms": "100"}
+	maps.Copy(all, more)
+	return all
 }
 
 // measureCleaner measures the first cleaning of logs in the page cache. Two small ones come first, so
@@ -36,7 +39,7 @@ func (o *options) measureCleaner(ctx context.Context, b *broker, add addFigure) 
 			err := retry(ctx, 50*time.Millisecond, func() error { return l.checkCleaned(ctx) })
 			if megabytes := float64(n) * 100 / 1e6; err == nil && d.records == n { // of keys and values
 				add(d.topic, "MB/s", false, megabytes/time.Since(start).Seconds())
-				add(d.topic, "MB/s per core", false, megabytes/((b.readUsage().CPU-before.CPU)/1e6))
+				add(d.topic, cpuPerRecord, true, b.readUsage().since(before).cpu/float64(n))
 			}
 			return err
 		})
@@ -47,24 +50,28 @@ func (o *options) measureCleaner(ctx context.Context, b *broker, add addFigure) 
 	return nil
 }
 
-// steadyLoad is the load whose latency is measured during a cleaning.
-var steadyLoad = measurement{command: "produce", topic: "steady", partitions: "6", timed: true,
-	args: "--connections 6 --batch-size 1024 --record-size 1000 --acks all --rate 1000"}
+// steadyLoad is the load on steadyTopic whose latency is measured during a cleaning.
+var steadyLoad = batches(6, small+" --rate 1000")
+
+const (
+	steadyTopic    = "steady"
+	maxSteadyRound = 4 * time.Second // a longer round would outlast the cleaning
+)
 
 // measureLatencyWhileCleaning measures rounds of steadyLoad before, during and after a cleaning.
 func (o *options) measureLatencyWhileCleaning(ctx context.Context, b *broker, add addFigure) error {
 	round := func(name string) error {
-		out, err := o.runLoad(ctx, steadyLoad, b, o.duration.String())
-		if err != nil {
-			return err
-		}
-		r, err := parseResult(out)
+		r, err := steadyLoad.generate(ctx, o, b, steadyTopic, min(o.duration, maxSteadyRound))
 		add(name, p99.name, true, p99.value(r))
 		return err
 	}
 	const normal = "1,000 requests/s without a cleaning"
 	return dirtyLog{"dirty", o.dirtyRecords / 5, false, record.None}.withLog(ctx, b, func(l *writtenLog) error {
-		err := errors.Join(o.makeTopic(ctx, b, steadyLoad.topic, steadyLoad.partitions), o.warmUp(ctx, steadyLoad, b))
+		err := errors.Join(b.makeTopic(ctx, steadyTopic, steadyLoad.partitions),
+			steadyLoad.awaitReady(ctx, o, b, steadyTopic))
+		if err == nil && b.isKafka() { // warms up its JVM
+			_, err = steadyLoad.generate(ctx, o, b, steadyTopic, 2*o.duration)
+		}
 		unix.Sync()
 		err = errors.Join(
 			err,

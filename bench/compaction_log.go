@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"sync"
 	"time"
 
@@ -29,7 +28,7 @@ type dirtyLog struct {
 const (
 	dirtyBatchRecords = 125 // about 16 KB, the batch size of the Java producer
 	dirtyWriters      = 16
-	workTimeout       = 10 * time.Minute // for a cleaning or a failover
+	workTimeout       = 10 * time.Minute // for a start, a cleaning or a failover
 )
 
 // writtenLog is a dirtyLog on a broker. Its topic is not compacted yet.
@@ -38,11 +37,6 @@ type writtenLog struct {
 	client *kgo.Client
 	id     kadm.TopicID
 	probe  int64 // offset of the last record that a cleaning removes
-}
-
-func (b *broker) newClient(opts ...kgo.Opt) (*kgo.Client, error) {
-	opts = append(opts, kgo.SeedBrokers(strings.Split(b.addr, ",")...), kgo.MetadataMinAge(metadataMinAge))
-	return kgo.NewClient(opts...)
 }
 
 // withLog writes the log to a broker, calls use, and deletes the topic.
@@ -63,8 +57,7 @@ func (d dirtyLog) withLog(ctx context.Context, b *broker, use func(*writtenLog) 
 	if err = l.write(ctx); err == nil {
 		err = use(l)
 	}
-	_, deleteErr := admin.DeleteTopic(ctx, d.topic)
-	return errors.Join(err, deleteErr)
+	return errors.Join(err, b.deleteTopic(ctx, d.topic))
 }
 
 // write produces the records, and closes the last segment by a record from the future.

@@ -24,7 +24,6 @@ const (
 // offsetsProperties put all groups into one partition, which is not cleaned at first.
 var offsetsProperties = map[string]string{
 	"offsets.topic.num.partitions":      "1",
-	"offsets.topic.replication.factor":  "3",
 	"offsets.topic.segment.bytes":       "4194304",
 	"log.cleaner.min.compaction.lag.ms": "86400000",
 	"auto.leader.rebalance.enable":      "false",
@@ -60,7 +59,7 @@ func (o *options) measureCoordinatorLoad(ctx context.Context, b *broker, add add
 		return err
 	}
 	start := time.Now()
-	if err := syscall.Kill(b.pids[l.leader-1], syscall.SIGKILL); err != nil {
+	if err := b.Nodes[l.leader-1].Signal(syscall.SIGKILL); err != nil {
 		return err
 	}
 	err = l.awaitCoordinator(ctx, nextNode(l.leader), nextNode(nextNode(l.leader)))

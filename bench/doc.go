@@ -1,37 +1,39 @@
-// Command bench compares the performance of this broker with Apache Kafka. All brokers run on
-// the same machine and take turns in each measurement. The ratio of their medians is the
-// result.
+// Command bench compares the performance of this broker with Apache Kafka. All brokers run on the same machine, and
+// the ratio of their medians is the result. It runs in the root of the repository.
 //
-//	plan --> brokers --> report --> docs/evaluate/performance.json --> docs/evaluate/performance.md and its plot
+//	plan --> each measurement --> docs/evaluate/performance.json --> its page, its plot, and a table in README.md
 //
-// `make bench` is one short round, and `make bench-full` writes these files. The command in the
-// directory failover measures how long a failed leader blocks a producer.
+// `make bench` is one short round. `make bench-full` updates these files after each measurement, so it can be
+// interrupted and resumed. The figures of a measurement are saved with their commit and date, and stay until it is
+// repeated. The command in the directory failover measures how long a failed leader blocks a producer.
 //
-//	go run ./bench [-peer kafka,kafka-fsync] [-rounds 5] [-length 4s] [-json FILE] [-page FILE.md]
-//	go run ./bench -broker HOST:PORT      measures only an external broker
+//	go run ./bench [-peer kafka,kafka-fsync] [-rounds 3] [-length 20s] [-summary] [-only NAME] [-json FILE]
 //
-//	main.go            flags
-//	run.go             sequence of the measurements: a single broker, then a cluster of three
-//	broker.go          starts the brokers: bin/odradek, or Apache Kafka from its jars
-//	plan.go            list of the measurements, each a run of `odradek bench`
-//	measure.go         runs one measurement
-//	flood.go           a client under quotas that disturbs a measurement
-//	listeners.go       the listeners for the measurements with TLS and SASL
-//	cost.go            resources used per request: CPU, system calls, allocations
-//	profile.go         CPU and allocation profiles
-//	disk.go            limits of the disk
-//	baseline.go        a minimal server as an upper bound for durable writes
-//	memory.go          resident memory, and memory per idle partition
-//	steps.go           longest step of a node for each type of request
-//	restart.go         time from a start to the first acknowledgement
-//	growth.go          cost per record in large logs
-//	separate.go        runs the measurements that need brokers of their own: the next five
-//	tenant.go          latency and memory beside the worst tenant that the hostile client has found
+//	main.go            flags, and which measurements they select
+//	plan.go            list of the measurements
+//	run.go             takes one after the other, and saves them
+//	broker.go          starts the brokers; listeners.go: with TLS and SASL; topic.go: a topic for each round
+//	usage.go           CPU time, allocations and memory of a broker; profile.go: its profiles
+//
+//	turns.go           warms up JVMs, and lets the brokers take turns with one of these workloads:
+//	load.go            a run of `odradek bench`, or of the Java client or librdkafka (clients.go);
+//	                   load_generator.go runs the program
+//	flood.go           the same beside a client under quotas
 //	queue.go           share groups on one partition, with and without key order
-//	tiered.go          uploads to an object store, and reads from it; tiered_store.go: the store
+//
+//	separate.go        starts new brokers for a measurement, such as these:
+//	restart.go         time from a start to the first acknowledgement
 //	segments.go        restart, memory and lookups with many segments
+//	tiered.go          uploads to an object store, and reads from it; tiered_store.go: the store
 //	compaction.go      speed of the cleaner, and latency during a cleaning; compaction_log.go: its input;
 //	                   compaction_offsets.go: time until a new group coordinator is ready
-//	report_table.go    medians and ratios
-//	report_page.go     Markdown page, with the plot of report_plot.go
+//
+//	tenant.go          latency and memory beside the worst tenant that the hostile client has found
+//	disk.go            limits of the disk
+//	streams.go         the stream library beside Kafka Streams
+//
+//	report.go          the saved figures, their medians and ratios
+//	report_summary.go  the twelve rows with which the page begins; report_plot.go: their plot
+//	report_table.go    the table of all figures
+//	report_page.go     the Markdown page; report_page_text.go: its text
 package main

@@ -18,11 +18,16 @@ import (
 	"odradek/node/wire"
 )
 
-// The measurements of isolation: the latency of one user while another one floods the broker.
-const (
-	withoutFlood   = "isolation: latency of a client that is alone"
-	throttledFlood = "isolation: latency beside a flood under quotas"
-)
+// flooded is the load of one user while another one floods the broker.
+type flooded struct{ load }
+
+func (f flooded) runRound(ctx context.Context, o *options, r round) error {
+	stop, err := startFlood(ctx, r.broker)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.load.runRound(ctx, o, r), stop())
+}
 
 const (
 	floodClient  = "flood"     // its client id and its topic
@@ -33,13 +38,10 @@ const (
 
 // startFlood starts a user with quotas that sends bytes, small requests, Metadata requests, new topics
 // and connections as fast as it can, and ignores throttle times. It returns when the user has used its
-// burst. For other measurements than throttledFlood it does nothing.
-func (o *options) startFlood(ctx context.Context, m measurement, b *broker) (stop func() error, err error) {
-	if m.name != throttledFlood {
-		return func() error { return nil }, nil
-	}
+// burst.
+func startFlood(ctx context.Context, b *broker) (stop func() error, err error) {
 	requests, err := floodRequests()
-	if err = errors.Join(err, o.makeTopic(ctx, b, floodClient, "1"), setFloodQuotas(ctx, b.addr, false)); err != nil {
+	if err = errors.Join(err, b.makeTopic(ctx, floodClient, 1), setFloodQuotas(ctx, b.addr, false)); err != nil {
 		return nil, fmt.Errorf("flood: %w", err)
 	}
 	running, cancel := context.WithCancelCause(ctx)

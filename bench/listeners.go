@@ -1,18 +1,19 @@
 package main
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"os"
-	"strings"
 
 	"odradek/internal/ports"
 	"odradek/internal/testpki"
 )
 
-// tlsPrefix begins the names of the measurements with TLS.
-const tlsPrefix = "TLS: "
+// listener says how a load generator connects. The zero value is plain text without a login.
+type listener int
+
+const (
+	tlsListener listener = iota + 1
+	saslListener
+)
 
 // The users of the listener with SASL. Their passwords are their names.
 const (
@@ -20,10 +21,6 @@ const (
 	measuredUser = "measured"
 	plainModule  = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 )
-
-func (m measurement) usesTLS() bool { return strings.HasPrefix(m.name, tlsPrefix) }
-
-func (m measurement) usesSASL() bool { return m.name == withoutFlood || m.name == throttledFlood }
 
 // secureListeners are the listeners SSL and SASL_PLAINTEXT of a single broker. Clusters have none.
 type secureListeners struct {
@@ -34,9 +31,9 @@ type secureListeners struct {
 
 // newSecureListeners writes certificates and the settings of clients into a directory, and adds those of
 // the listeners to properties. All brokers use the same cipher.
-func newSecureListeners(dir string, nodes int, properties map[string]string) (secureListeners, error) {
+func newSecureListeners(dir string, properties map[string]string) (secureListeners, error) {
 	addrs, err := ports.ReserveAddrs(2)
-	if err = errors.Join(err, os.MkdirAll(dir, 0o755)); err != nil || nodes > 1 {
+	if err != nil {
 		return secureListeners{}, err
 	}
 	ca := testpki.NewCA("ca")
@@ -59,31 +56,13 @@ func newSecureListeners(dir string, nodes int, properties map[string]string) (se
 	}, nil
 }
 
-// connectionFlags returns the flags with which the load generator reaches the broker in a measurement.
-func (b *broker) connectionFlags(m measurement) []string {
-	switch {
-	case m.usesTLS():
+// connectionFlags returns the flags with which the load generator reaches a listener of the broker.
+func (b *broker) connectionFlags(l listener) []string {
+	switch l {
+	case tlsListener:
 		return b.secure.tlsFlags
-	case m.usesSASL():
+	case saslListener:
 		return b.secure.saslFlags
 	}
 	return []string{"-b", b.addr}
-}
-
-// warmUpTLS lets a JVM compile its code for encryption, in both directions.
-func (o *options) warmUpTLS(ctx context.Context, m measurement, b *broker) error {
-	if !m.usesTLS() || !strings.HasPrefix(b.name, "kafka") {
-		return nil
-	}
-	m.topic += "-warm-up"
-	if err := o.makeTopic(ctx, b, m.topic, m.partitions); err != nil {
-		return err
-	}
-	if err := o.warmUp(ctx, m, b); err != nil {
-		return err
-	}
-	_, produceErr := o.runLoad(ctx, m, b, "20s")
-	m.command, m.args, m.timed = "fetch", "--connections 6 --no-verify", false
-	_, fetchErr := o.runLoad(ctx, m, b, "")
-	return errors.Join(produceErr, fetchErr)
 }

@@ -11,20 +11,20 @@ import (
 	"strings"
 )
 
-// startProfile takes a CPU profile of the broker's first node during a measurement, if -profiles
-// is set. done waits for the profile and takes an allocation profile.
-func (o *options) startProfile(ctx context.Context, m measurement, b *broker) (done func() error) {
-	if o.profiles == "" || b.name != "odradek" || !m.timed {
+// startProfile takes a CPU profile of our own broker's first node during a round, if -profiles is set. done waits
+// for the profile and takes an allocation profile.
+func (o *options) startProfile(ctx context.Context, r round) (done func() error) {
+	if o.profiles == "" || r.name != own {
 		return func() error { return nil }
 	}
-	base := filepath.Join(o.profiles, profileFileName(m.name))
+	base, debug := filepath.Join(o.profiles, profileFileName(r.measurement)), r.Nodes[0].Debug
 	exited := make(chan error, 1)
 	go func() {
 		exited <- download(ctx, fmt.Sprintf("http://%s/debug/pprof/profile?seconds=%d",
-			b.debug[0], max(1, int(o.duration.Seconds()))), base+".cpu")
+			debug, max(1, int(r.length.Seconds()))), base+".cpu")
 	}()
 	return func() error {
-		return errors.Join(<-exited, download(ctx, "http://"+b.debug[0]+"/debug/pprof/allocs", base+".allocs"))
+		return errors.Join(<-exited, download(ctx, "http://"+debug+"/debug/pprof/allocs", base+".allocs"))
 	}
 }
 
@@ -45,6 +45,9 @@ func download(ctx context.Context, url, name string) error {
 		return fmt.Errorf("profile: %w", err)
 	}
 	defer resp.Body.Close()
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return fmt.Errorf("profile: %w", err)
+	}
 	f, err := os.Create(name)
 	if err != nil {
 		return fmt.Errorf("profile: %w", err)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,62 +15,42 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// queues measures share groups that work off the backlog of one partition. Its properties let them start soon.
-var queues = separateMeasurement{"share group", 1, map[string]string{
-	"share.coordinator.state.topic.replication.factor": "1",
-	"share.coordinator.state.topic.min.isr":            "1",
-	"group.share.min.heartbeat.interval.ms":            "500",
-	"group.share.heartbeat.interval.ms":                "500",
-	"group.share.assignment.interval.ms":               "0",
-}, (*options).measureQueues}
-
-// queueLoad is a share group whose members accept each record.
+// queueLoad is a share group that works off the backlog of one partition. Its members accept each record.
 type queueLoad struct {
-	name      string
 	consumers int
 	work      time.Duration // for each record
 	isOrdered bool          // by key; Kafka cannot do that
 }
 
-var queueLoads = []queueLoad{
-	{"1 consumer", 1, 0, false},
-	{"10 consumers", 10, 0, false},
-	{"10 consumers, key order", 10, 0, true},
-	{"100 consumers", 100, 0, false},
-	{"10 ms of work, 1 consumer", 1, 10 * time.Millisecond, false},
-	{"10 ms of work, 100 consumers", 100, 10 * time.Millisecond, false},
-	{"10 ms of work, 100 consumers, key order", 100, 10 * time.Millisecond, true},
-}
+const queueWork = 10 * time.Millisecond
 
-// measureQueues runs each load with a new group in each round. A JVM first gets rounds that are not reported.
-func (o *options) measureQueues(ctx context.Context, b *broker, add addFigure) error {
-	first := 0
-	if b.isCold {
-		first = -min(o.rounds, 2)
+// runRound writes a backlog. Whenever a group has worked it off, a new one begins, until the time is over.
+func (q queueLoad) runRound(ctx context.Context, o *options, r round) error {
+	backlog := dirtyLog{topic: newTopicName(), records: o.queueRecords}
+	if q.work > 0 {
+		backlog.records /= 20
 	}
-	return dirtyLog{topic: "queue", records: o.queueRecords}.withLog(ctx, b, func(l *writtenLog) error {
+	return backlog.withLog(ctx, r.broker, func(l *writtenLog) (err error) {
 		unix.Sync()
-		for round := first; round < o.rounds; round++ {
-			for i, load := range queueLoads {
-				if load.isOrdered && strings.HasPrefix(b.name, "kafka") {
-					continue
-				}
-				g := queueGroup{queueLoad: load, broker: b, log: l, id: fmt.Sprint("queue-", i, "-", round)}
-				rate, cpu, err := g.measure(ctx, o)
-				if err != nil {
-					return fmt.Errorf("%s: %w", load.name, err)
-				}
-				if round >= 0 {
-					add(load.name, "records/s", false, rate)
-					add(load.name, "CPU µs/record", true, cpu)
-				}
-			}
+		var total queueTotal
+		endProfile := o.startProfile(ctx, r)
+		for i := 0; total.elapsed < r.length && err == nil; i++ {
+			g := queueGroup{queueLoad: q, broker: r.broker, log: l, id: fmt.Sprint(l.topic, "-", i)}
+			err = g.run(ctx, r.length-total.elapsed, &total)
 		}
-		return nil
+		r.add("", records.name, false, total.records/total.elapsed.Seconds())
+		r.add("", cpuPerRecord, true, total.cpu/max(total.records, 1))
+		return errors.Join(err, endProfile())
 	})
 }
 
-// queueGroup is one round of a queueLoad.
+// queueTotal sums up the groups of a round, without the time in which their members join.
+type queueTotal struct {
+	records, cpu float64
+	elapsed      time.Duration
+}
+
+// queueGroup is one pass of a queueLoad over its backlog.
 type queueGroup struct {
 	queueLoad
 	broker    *broker
@@ -81,11 +60,10 @@ type queueGroup struct {
 	accepted  atomic.Int64
 }
 
-// measure returns records per second, and the broker's microseconds per record. It ends early if the
-// backlog runs out, and fails unless the broker confirms each acknowledgement.
-func (g *queueGroup) measure(ctx context.Context, o *options) (rate, cpu float64, err error) {
+// run consumes for at most length, and adds to total. It fails unless the broker confirms each acknowledgement.
+func (g *queueGroup) run(ctx context.Context, length time.Duration, total *queueTotal) (err error) {
 	if err := g.configure(ctx); err != nil {
-		return 0, 0, err
+		return err
 	}
 	members := make([]*kgo.Client, g.consumers)
 	for i := range members {
@@ -93,16 +71,15 @@ func (g *queueGroup) measure(ctx context.Context, o *options) (rate, cpu float64
 		members[i], err = g.broker.newClient(
 			kgo.ShareGroup(g.id), kgo.ConsumeTopics(g.log.topic), kgo.MaxConcurrentFetches(0))
 		if err != nil {
-			return 0, 0, err
+			return err
 		}
 		defer members[i].Close()
 	}
 	if err := retry(ctx, 100*time.Millisecond, func() error { return g.findMembers(ctx) }); err != nil {
-		return 0, 0, err
+		return err
 	}
-	endProfile := o.startProfile(ctx, measurement{name: "share group, " + g.name, timed: true}, g.broker)
 	before, start := g.broker.readUsage(), time.Now()
-	running, stop := context.WithTimeout(ctx, o.duration)
+	running, stop := context.WithTimeout(ctx, length)
 	defer stop()
 	done := make(chan error)
 	go func() {
@@ -112,9 +89,10 @@ func (g *queueGroup) measure(ctx context.Context, o *options) (rate, cpu float64
 		})
 	}()
 	<-running.Done()
-	count, elapsed, after := float64(g.accepted.Load()), time.Since(start), g.broker.readUsage()
-	err = errors.Join(<-done, endProfile())
-	return count / elapsed.Seconds(), (after.CPU - before.CPU) / max(count, 1), err
+	total.records += float64(g.accepted.Load())
+	total.elapsed += time.Since(start)
+	total.cpu += g.broker.readUsage().since(before).cpu
+	return <-done
 }
 
 func (g *queueGroup) configure(ctx context.Context) error {

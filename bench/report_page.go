@@ -1,107 +1,88 @@
 package main
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
-// describeMachine returns a description of the machine.
-func describeMachine() string {
-	model := "an unknown processor"
-	if f, err := os.Open("/proc/cpuinfo"); err == nil {
-		lines := bufio.NewScanner(f)
-		for lines.Scan() {
-			if name, value, _ := strings.Cut(lines.Text(), ":"); strings.TrimSpace(name) == "model name" {
-				model = strings.TrimSpace(value)
-				break
-			}
-		}
-		_ = f.Close() // opened for reading only
-	}
-	memory := readFields("/proc/meminfo")["MemTotal:"] / 1e6
-	return fmt.Sprintf("%d cores of %s, %.0f GB of memory, %s %s, %s",
-		runtime.NumCPU(), model, memory, runtime.GOOS, runtime.GOARCH, runtime.Version())
-}
+// publishedBase is the path of the published figures, their page and its plot, without the extension.
+const publishedBase = "docs/evaluate/performance"
 
-// describeCommit returns the commit of the working directory, with "-dirty" if files are changed.
-func describeCommit() string {
-	text, err := exec.Command("git", "describe", "--always", "--dirty").Output()
+// readmeTable matches README.md up to the table with our figures, and that table.
+var readmeTable = regexp.MustCompile(`(?s)^(.*\n## Speed beside Apache Kafka\n[^|]*)(?:\|[^\n]*\n)+`)
+
+// documents returns the texts that show the report, by their paths in the repository at root.
+func (r report) documents(root string) (map[string]string, error) {
+	readme, err := os.ReadFile(filepath.Join(root, "README.md"))
 	if err != nil {
-		return "unknown"
+		return nil, err
 	}
-	return strings.TrimSpace(string(text))
+	match := readmeTable.FindSubmatch(readme)
+	if match == nil {
+		return nil, errors.New("README.md has no table of speed")
+	}
+	return map[string]string{
+		publishedBase + ".md":  r.page(),
+		publishedBase + ".svg": r.plot(),
+		"README.md":            string(match[1]) + markdownTable(r.readmeTable()) + string(readme[len(match[0]):]),
+	}, nil
 }
 
-// loadAverage returns the load averages of 1, 5 and 15 minutes, or "" if they are unknown.
-func loadAverage() string {
-	text, _ := os.ReadFile("/proc/loadavg")
-	if f := strings.Fields(string(text)); len(f) > 2 {
-		return strings.Join(f[:3], " ")
+// publish writes the documents.
+func (r report) publish(root string) error {
+	documents, err := r.documents(root)
+	for name, text := range documents {
+		err = errors.Join(err, os.WriteFile(filepath.Join(root, name), []byte(text), 0o644))
 	}
-	return ""
+	return err
 }
 
-// writePage writes the Markdown page and its plot, if -page is set.
-func (o *options) writePage(r *report) error {
-	if o.page == "" {
-		return nil
-	}
-	plot := strings.TrimSuffix(o.page, ".md") + ".svg"
-	return errors.Join(
-		os.WriteFile(o.page, []byte(r.page(filepath.Base(plot))), 0o644),
-		os.WriteFile(plot, []byte(r.plot()), 0o644))
-}
-
-// page returns the report as Markdown. plot is the name of the file with its plot.
-func (r *report) page(plot string) string {
+// page returns the report as Markdown.
+func (r report) page() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, pageIntroduction,
-		r.When.Format("2 January 2006"), r.Commit, r.Machine, r.Rounds, r.Length, r.Load[0], r.Load[len(r.Load)-1])
-	if r.Note != "" {
-		b.WriteString(r.Note + "\n\n")
-	}
-	b.WriteString(pageLegend)
-	if kafka := slices.Index(r.Brokers, "kafka"); kafka > 0 {
-		b.WriteString(pageKafkaIsFaster)
-		writeMarkdownTable(&b, r.worseThan(kafka).resultTable())
-	}
-	b.WriteString(pageAllResults)
-	if len(r.peerNames()) > 0 {
-		fmt.Fprintf(&b, "![Ratios](%s)\n\n", plot)
-	}
-	writeMarkdownTable(&b, r.resultTable())
-	b.WriteString(pageCosts)
-	writeMarkdownTable(&b, r.costTable())
-	fmt.Fprintf(&b, pageRepeat, r.Command)
-	return b.String()
-}
-
-// worseThan returns a report with the rows in which the other broker is better than the first one.
-// It leaves out ratios that are printed as 1.00, and rows that are derived from others.
-func (r *report) worseThan(other int) *report {
-	worse := &report{Brokers: r.Brokers}
-	for _, row := range r.Rows {
-		ratio := row.ratio(other)
-		if ratio > 0 && ratio < 0.995 && !strings.Contains(row.Measurement, ", relative to ") {
-			worse.Rows = append(worse.Rows, row)
+	b.WriteString(pageIntroduction + markdownTable(r.summaryTable()) + pageMethod)
+	for _, part := range r.byRun() {
+		x := part[0].Run
+		fmt.Fprintf(&b, pageRun, x.When.Format("2 January 2006"), x.Commit, x.Machine, x.Rounds, x.Length)
+		if x.Note != "" {
+			b.WriteString(x.Note + "\n\n")
 		}
+		b.WriteString(markdownTable(part.table()))
 	}
-	return worse
+	return b.String() + pageRepeat
 }
 
-// writeMarkdownTable writes a table whose first line is the header.
-func writeMarkdownTable(b *strings.Builder, lines [][]string) {
+// byRun splits the report into the entries that were measured on the same day in the same way, newest first.
+func (r report) byRun() (parts []report) {
+	day := func(x run) run {
+		x.When = x.When.UTC().Truncate(24 * time.Hour)
+		return x
+	}
+	for _, e := range r {
+		i := slices.IndexFunc(parts, func(p report) bool { return day(p[0].Run) == day(e.Run) })
+		if i < 0 {
+			i, parts = len(parts), append(parts, nil)
+		}
+		parts[i] = append(parts[i], e)
+	}
+	slices.SortStableFunc(parts, func(a, b report) int { return b[0].Run.When.Compare(a[0].Run.When) })
+	return parts
+}
+
+// markdownTable returns a table whose first line is the header.
+func markdownTable(lines [][]string) string {
+	var b strings.Builder
 	for i, line := range lines {
-		fmt.Fprintf(b, "| %s |\n", strings.Join(line, " | "))
+		fmt.Fprintf(&b, "| %s |\n", strings.Join(line, " | "))
 		if i == 0 {
 			b.WriteString(strings.Repeat("|---", len(line)) + "|\n")
 		}
 	}
+	return b.String()
 }

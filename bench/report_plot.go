@@ -7,55 +7,50 @@ import (
 	"strings"
 )
 
-// The plot has a bar for each ratio, on a logarithmic scale:
+// The plot has two bars for each row of the summary, on a logarithmic scale: the ratio of the figures, and that of
+// the CPU times.
 //
-//	1 KB batches, 6 partitions: requests/s       |=======  2.1
-//	one in flight: p50 ms                   =====|         0.5
-//	                                        0.5  1  2  4
+//	franz-go produces       ===|         0.80
+//	                           |=======  2.10
+//	                      0.5  1  2  4
 const (
-	plotLabels     = 430 // width of the labels in pixels
-	plotHalfWidth  = 220 // pixels from 1 to plotMaxRatio, and from 1 to 1/plotMaxRatio
+	plotLabels     = 220 // width of the labels in pixels
+	plotHalfWidth  = 240 // pixels from 1 to plotMaxRatio, and from 1 to 1/plotMaxRatio
 	plotMaxRatio   = 16.0
-	plotLineHeight = 15 // height of a bar with its gap in pixels
+	plotLineHeight = 14 // height of a bar with its gap in pixels
+	plotTop        = 62 // height of the legend in pixels
+
+	figureColour = "#2b6cb0"
+	cpuColour    = "#c05621"
 )
 
-// plot returns an SVG with the ratios of the first broker to the others.
-func (r *report) plot() string {
-	colours := []string{"#2b6cb0", "#c05621", "#2f855a"}
+// plot returns an SVG with the ratios of the summary.
+func (r report) plot() string {
 	var b strings.Builder
-	y := 20 + plotLineHeight*len(r.peerNames())
-	for i, name := range r.peerNames() {
-		fmt.Fprintf(&b, `<text x="10" y="%d" fill="%s">%s compared with %s: bars to the right mean better</text>`+"\n",
-			16+plotLineHeight*i, colours[i%len(colours)], html.EscapeString(r.Brokers[0]), html.EscapeString(name))
+	text := func(x, y int, anchor, colour, text string) {
+		fmt.Fprintf(&b, `<text x="%d" y="%d" text-anchor="%s" fill="%s">%s</text>`+"\n",
+			x, y, anchor, colour, html.EscapeString(text))
 	}
-	top := y
-	for _, row := range r.Rows {
-		anyDrawn := false
-		for i := range r.peerNames() {
-			ratio := row.ratio(i + 1)
-			if ratio == 0 {
-				continue
-			}
-			if !anyDrawn {
-				fmt.Fprintf(&b, `<text x="%d" y="%d" text-anchor="end">%s</text>`+"\n",
-					plotLabels-10, y+10, html.EscapeString(row.Measurement+": "+row.Figure))
-			}
-			anyDrawn = true
-			drawBar(&b, y, ratio, colours[i%len(colours)])
-			y += plotLineHeight
+	text(10, 18, "start", figureColour, "■ throughput, latency or memory")
+	text(10, 34, "start", cpuColour, "■ CPU time of the broker per record")
+	text(xPosition(1)-10, plotTop-10, "end", "black", "← Kafka is better")
+	text(xPosition(1)+10, plotTop-10, "start", "black", "Odradek is better →")
+	y := plotTop
+	for _, c := range r.compare(summary) {
+		text(plotLabels-10, y+plotLineHeight+2, "end", "black", c.label)
+		drawBar(&b, y, c.row.ratio(kafka), figureColour)
+		if cpu := c.entry.find(c.detail, cpuPerRecord); cpu != nil {
+			drawBar(&b, y+plotLineHeight, cpu.ratio(kafka), cpuColour)
 		}
-		if anyDrawn {
-			y += 5
-		}
+		y += 2*plotLineHeight + 8
 	}
 	for x := 1 / plotMaxRatio; x <= plotMaxRatio; x *= 2 {
-		fmt.Fprintf(&b,
-			`<line x1="%[1]d" x2="%[1]d" y1="%d" y2="%d" stroke="#888" stroke-width="%g"/>`+
-				`<text x="%[1]d" y="%[5]d" text-anchor="middle">%[6]g</text>`+"\n",
-			xPosition(x), top, y, map[bool]float64{true: 1.5, false: 0.3}[x == 1], y+14, x)
+		fmt.Fprintf(&b, `<line x1="%[1]d" x2="%[1]d" y1="%d" y2="%d" stroke="#888" stroke-width="%g"/>`,
+			xPosition(x), plotTop, y, map[bool]float64{true: 1.5, false: 0.3}[x == 1])
+		text(xPosition(x), y+14, "middle", "black", fmt.Sprint(x))
 	}
 	return fmt.Sprintf(
-		`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" font-family="sans-serif" font-size="11">`+
+		`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" font-family="sans-serif" font-size="12">`+
 			`<rect width="100%%" height="100%%" fill="white"/>`+"\n%s</svg>\n",
 		plotLabels+2*plotHalfWidth+60, y+24, b.String())
 }
@@ -66,8 +61,12 @@ func xPosition(ratio float64) int {
 	return plotLabels + plotHalfWidth + int(math.Round(share*plotHalfWidth))
 }
 
+// drawBar draws nothing for the ratio 0, which is unknown.
 func drawBar(b *strings.Builder, y int, ratio float64, colour string) {
+	if ratio == 0 {
+		return
+	}
 	from, to := xPosition(1), xPosition(ratio)
 	fmt.Fprintf(b, `<rect x="%d" y="%d" width="%d" height="%d" fill="%s"/><text x="%d" y="%d">%.2f</text>`+"\n",
-		min(from, to), y, max(from, to)-min(from, to), plotLineHeight-4, colour, max(from, to)+4, y+10, ratio)
+		min(from, to), y, max(from, to)-min(from, to), plotLineHeight-2, colour, max(from, to)+4, y+10, ratio)
 }

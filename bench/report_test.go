@@ -1,89 +1,98 @@
 package main
 
 import (
+	"path/filepath"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
-// sampleReport returns a report in which the first broker handles twice as many requests in half
-// the time.
-func sampleReport() *report {
-	return &report{
-		Brokers: []string{"odradek", "kafka"}, Load: []string{"1 2 3", "4 5 6"},
-		Rows: []*row{
-			{"small", "requests/s", false, [][]float64{{300, 100, 200}, {100}}},
-			{"small", "p99 ms", true, [][]float64{{2}, {4}}},
-			{"the disk", "", true, [][]float64{{1}, nil}},
-		},
-		Costs: []*costRow{{"small", "request", [][]usage{{{CPU: 50, Allocations: 33}}, {{CPU: 80}}}}},
+func december(day int) time.Time { return time.Date(2026, 12, day, 12, 0, 0, 0, time.UTC) }
+
+type values = map[string][]float64
+
+func sampleReport() report {
+	return report{
+		{busyLatency, run{When: december(18), Commit: "old"}, []*row{
+			{"", p99.name, true, values{own: {2}}},
+			{"", p50.name, true, values{own: {1}, kafka: {1}}},
+		}},
+		{large100, run{When: december(20), Commit: "new"}, []*row{
+			{"", megabytes.name, false, values{own: {300, 100, 200}, kafka: {100}}},
+			{"", cpuPerRecord, true, values{own: {1, 2}, kafka: {6}}},
+		}},
 	}
 }
 
-func TestARatioAboveOneIsInOurFavour(t *testing.T) {
-	for _, r := range sampleReport().Rows[:2] {
-		if x := r.ratio(1); x != 2 {
-			t.Errorf("%s: the ratio is %v and not 2", r.Figure, x)
+func TestARatioAboveOneIsInOurFavourIfBothHaveKeptUp(t *testing.T) {
+	for _, c := range []struct {
+		row  row
+		want float64
+	}{
+		{row{"", megabytes.name, false, values{own: {2000}, kafka: {1000}}}, 2},
+		{row{"", p99.name, true, values{own: {2}, kafka: {4}}}, 2},
+		{row{"", p99.name, true, values{own: {2}, kafka: {2 * maxLatency}}}, 0},
+		{row{"", p99.name, true, values{own: {2}}}, 0},
+	} {
+		if got := c.row.ratio(kafka); got != c.want {
+			t.Errorf("%v: the ratio is %v, want %v", c.row, got, c.want)
 		}
 	}
 }
 
-func TestOnlyCommonResultsAreCompared(t *testing.T) {
-	r := sampleReport()
-	if x := r.Rows[2].ratio(1); x != 0 {
-		t.Fatalf("a ratio of %v to nothing", x)
-	}
-	if plot := r.plot(); strings.Contains(plot, "the disk") || strings.Count(plot, ">2.00<") != 2 {
-		t.Fatalf("the drawing is to have two bars of 2.00, and none of the disk:\n%s", plot)
+func TestNumbersHaveThreeSignificantDigits(t *testing.T) {
+	for x, want := range map[float64]string{0.012345: "0.0123", 249.4: "249", 999.7: "1,000", 1409328: "1,410,000"} {
+		if got := formatNumber(x); got != want {
+			t.Errorf("%v is shown as %s, want %s", x, got, want)
+		}
 	}
 }
 
-func TestTheMedianIsShownWithItsSpan(t *testing.T) {
-	lines := sampleReport().resultTable()
-	if got := lines[1][2]; got != "200 (100 to 300)" {
-		t.Fatalf("the first figure reads %q", got)
+func TestASavedMeasurementReplacesOnlyItsOwnFigures(t *testing.T) {
+	o := options{json: filepath.Join(t.TempDir(), "figures.json")}
+	repeated := &entry{Name: large100, Run: run{When: december(21)}}
+	repeated.adder(own)("", megabytes.name, false, 400)
+	if err := o.save(sampleReport().with(repeated)); err != nil {
+		t.Fatal(err)
 	}
-	page := sampleReport().page("x.svg")
-	if !strings.Contains(page, "| 200 (100 to 300) | 100 | 2.00 |") || !strings.Contains(page, "![Ratios](x.svg)") {
-		t.Fatalf("the page lacks it:\n%s", page)
-	}
-}
-
-func TestBarsGoToTheRightOfOneIfTheyAreBetter(t *testing.T) {
-	if !(xPosition(0.5) < xPosition(1) && xPosition(1) < xPosition(2) &&
-		xPosition(2)-xPosition(1) == xPosition(1)-xPosition(0.5)) {
-		t.Fatalf("0.5, 1 and 2 lie at %d, %d and %d", xPosition(0.5), xPosition(1), xPosition(2))
-	}
-	if xPosition(1000) != xPosition(plotMaxRatio) || xPosition(0) != xPosition(1/plotMaxRatio) {
-		t.Fatal("what is out of the scale is to lie at its end")
+	got, err := readReport(o.json)
+	if err != nil || !reflect.DeepEqual(got, report{sampleReport()[0], repeated}) {
+		t.Fatalf("read %q, %v", got.table(), err)
 	}
 }
 
-func TestOfSeveralResultsTheLastCountsAndErrorsAreSaid(t *testing.T) {
-	r, err := parseResult([]byte("{\"requests\":1}\n{\"requests\":2}\n"))
-	if err != nil || r.Requests != 2 {
-		t.Fatalf("%v requests, %v", r.Requests, err)
+func TestAResumedSummarySkipsOnlyRecentMeasurements(t *testing.T) {
+	o := options{isSummary: true, keep: 24 * time.Hour, started: december(20).Add(time.Hour)}
+	var got, want []string
+	for _, m := range o.pending(sampleReport()) {
+		got = append(got, m.name)
 	}
-	if _, err := parseResult([]byte(`{"errors":{"NOT_LEADER":3}}`)); err == nil ||
-		!strings.Contains(err.Error(), "NOT_LEADER") {
-		t.Fatalf("errors are not said: %v", err)
+	for _, s := range summary {
+		if s.measurement != large100 && !slices.Contains(want, s.measurement) {
+			want = append(want, s.measurement)
+		}
+	}
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		t.Fatalf("pending are %q, want %q", got, want)
 	}
 }
 
-func TestCostIsTheDifferencePerOperation(t *testing.T) {
-	c := growthMeasurement.costs(1)
-	c.add(0, usage{CPU: 100, Calls: 10}, usage{CPU: 300, Calls: 14}, 2)
-	if got := c.Values[0][0]; got.CPU != 100 || got.Calls != 2 {
-		t.Fatalf("a unit costs %+v", got)
+func TestAResultIsTheLastLineWithTheUsageSinceTheStart(t *testing.T) {
+	var now usage
+	readUsage := func() usage {
+		now.cpu += 10
+		return now
 	}
-}
-
-func TestDiskBoundResultsAreComparedWithTheDisk(t *testing.T) {
-	got := compareWithLimits([]*row{
-		{diskAppend, p50.name, true, [][]float64{{2}, nil}},
-		{oneInFlight, p50.name, true, [][]float64{{3}, {8}}},
-		{oneInFlight, p99.name, true, [][]float64{{3}, {8}}},
-	})
-	if len(got) != 1 || got[0].Values[0][0] != 1.5 || got[0].Values[1][0] != 4 || got[0].ratio(1) <= 2 {
-		t.Fatalf("compared: %+v", got)
+	r, err := readResult(strings.NewReader("start\n{\"records\":1}\n{\"records\":2}\n"), readUsage)
+	if err != nil || r.Records != 2 || r.usage.cpu != 20 {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	_, err = readResult(strings.NewReader(`{"records":2,"errors":{"NOT_LEADER":3}}`), readUsage)
+	if err == nil || !strings.Contains(err.Error(), "NOT_LEADER") {
+		t.Fatalf("want the errors of the load, got %v", err)
 	}
 }

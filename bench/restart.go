@@ -2,7 +2,7 @@ package main
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -14,65 +14,63 @@ const retryInterval = 3 * time.Millisecond
 // metadataMinAge is the minimum time between two metadata requests of franz-go.
 const metadataMinAge = 10 * time.Millisecond
 
-// measureRestarts kills each broker with all its data, and measures the time from the restart to
-// the first acknowledged record.
-func (o *options) measureRestarts(ctx context.Context, brokers []*broker) ([]*row, error) {
-	r := &row{"restart after kill -9 until the first acknowledgement", "seconds", true, make([][]float64, len(brokers))}
-	for i, b := range brokers {
-		if b.kill == nil {
-			return nil, nil
+// measureRestart kills a broker right after a round of small batches to 1,000 partitions, and measures the time from
+// its start to the first acknowledged record.
+func (o *options) measureRestart(ctx context.Context, b *broker, add addFigure) error {
+	l := batches(1000, small)
+	for range o.rounds {
+		topic := newTopicName()
+		if err := errors.Join(b.makeTopic(ctx, "first", 1), b.makeTopic(ctx, topic, l.partitions)); err != nil {
+			return err
 		}
-		o.logProgress("%s: %s", r.Measurement, b.name)
-		elapsed, err := o.restart(ctx, b)
-		switch {
-		case err == nil:
-			r.Values[i] = []float64{elapsed.Seconds()}
-		case i == 0:
-			return nil, fmt.Errorf("%s after kill -9: %w", b.name, err)
-		default: // a peer that does not recover in time has no figure
-			o.logProgress("%s after kill -9: %v", b.name, err)
+		if _, err := l.generate(ctx, o, b, topic, o.duration); err != nil {
+			return err
+		}
+		if err := b.Nodes[0].Kill(); err != nil {
+			return err
+		}
+		start := time.Now()
+		if err := b.Nodes[0].Start(); err != nil {
+			return err
+		}
+		if err := awaitAcknowledgement(ctx, b.addr); err != nil {
+			return err
+		}
+		add("", "seconds", true, time.Since(start).Seconds())
+		if err := b.deleteTopic(ctx, topic); err != nil {
+			return err
 		}
 	}
-	return []*row{r}, nil
+	return nil
 }
 
-// restart kills a broker and returns the time until it acknowledges a record again.
-func (o *options) restart(ctx context.Context, b *broker) (time.Duration, error) {
-	if err := o.makeTopic(ctx, b, "first", "1"); err != nil {
-		return 0, err
+// measureFirstStart measures the start of our own broker with an empty data directory, including the creation of a
+// topic.
+func (s *session) measureFirstStart(ctx context.Context, e *entry) error {
+	for range s.rounds {
+		start := time.Now()
+		b, err := s.startBroker(ctx, own, 1, nil)
+		if err != nil {
+			return err
+		}
+		err = awaitAcknowledgement(ctx, b.addr)
+		e.adder(own)("", "seconds", true, time.Since(start).Seconds())
+		if err := errors.Join(err, b.stop()); err != nil {
+			return err
+		}
 	}
-	if err := b.kill(); err != nil {
-		return 0, err
-	}
-	start := time.Now()
-	if err := b.start(ctx); err != nil {
-		return 0, err
-	}
-	if err := awaitAcknowledgement(ctx, b.addr); err != nil {
-		return 0, err
-	}
-	return time.Since(start), nil
+	return nil
 }
 
-// measureFirstStart measures the first start with an empty data directory, including the creation
-// of a topic.
-func (o *options) measureFirstStart(ctx context.Context, dir string, brokers int) (*row, error) {
-	r := &row{"first start until the first acknowledgement", "seconds", true, make([][]float64, brokers)}
-	start := time.Now()
-	b, err := o.startOdradek(ctx, dir, 1)
-	if err != nil {
-		return nil, err
-	}
-	if err := awaitAcknowledgement(ctx, b.addr); err != nil {
-		return nil, fmt.Errorf("first start: %w", err)
-	}
-	r.Values[0] = []float64{time.Since(start).Seconds()}
-	return r, b.stop()
+// measureIdleMemory measures a broker that has just started.
+func (*options) measureIdleMemory(_ context.Context, b *broker, add addFigure) error {
+	add("", "MB", true, b.residentBytes()/1e6)
+	return nil
 }
 
 // awaitAcknowledgement produces a record and retries until it is acknowledged.
 func awaitAcknowledgement(ctx context.Context, addr string) error {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	ctx, cancel := context.WithTimeout(ctx, workTimeout)
 	defer cancel()
 	cl, err := awaitBroker(ctx, addr)
 	if err != nil {

@@ -26,10 +26,6 @@ const (
 	lookupsPerRound    = 500
 )
 
-var manySegments = separateMeasurement{
-	"many segments", 1, map[string]string{"log.roll.ms": "1"}, (*options).measureSegments,
-}
-
 // segmentedTopic is a topic in which each record begins a segment.
 type segmentedTopic struct {
 	broker *broker
@@ -39,7 +35,7 @@ type segmentedTopic struct {
 
 // measureSegments measures the restart, the memory and lookups, first with few segments and then with many.
 func (o *options) measureSegments(ctx context.Context, b *broker, add addFigure) error {
-	if err := o.makeTopic(ctx, b, segmentsTopic, fmt.Sprint(segmentsPartitions)); err != nil {
+	if err := b.makeTopic(ctx, segmentsTopic, segmentsPartitions); err != nil {
 		return err
 	}
 	topic := segmentedTopic{broker: b, first: time.Now().Add(-time.Hour).UnixMilli()}
@@ -106,7 +102,7 @@ func (s *segmentedTopic) grow(ctx context.Context, count int64) error {
 
 // restart kills the broker, and returns the time from its start until each partition has acknowledged a record.
 func (s *segmentedTopic) restart(ctx context.Context, isCold bool) (time.Duration, error) {
-	if err := s.broker.kill(); err != nil {
+	if err := s.broker.Nodes[0].Kill(); err != nil {
 		return 0, err
 	}
 	if isCold {
@@ -116,7 +112,7 @@ func (s *segmentedTopic) restart(ctx context.Context, isCold bool) (time.Duratio
 		}
 	}
 	start := time.Now()
-	if err := s.broker.start(ctx); err != nil {
+	if err := s.broker.Nodes[0].Start(); err != nil {
 		return 0, err
 	}
 	err := s.grow(ctx, 1)
@@ -169,14 +165,11 @@ func (s *segmentedTopic) lookUp(ctx context.Context, cl *kgo.Client, partition i
 
 // liveBytes returns the heap of the first node after a garbage collection, or 0 if it is unknown.
 func (b *broker) liveBytes() float64 {
-	if len(b.debug) == 0 {
-		return 0
-	}
 	var cost struct {
 		Live float64 `json:"live_bytes"`
 	}
 	for _, page := range []string{"/debug/pprof/heap?gc=1", "/debug/cost"} {
-		resp, err := http.Get("http://" + b.debug[0] + page)
+		resp, err := http.Get("http://" + b.Nodes[0].Debug + page)
 		if err != nil {
 			return 0
 		}

@@ -1,9 +1,10 @@
 package main
 
 import (
+	"context"
 	"errors"
-	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -17,8 +18,6 @@ import (
 	"odradek/sim/hostile"
 )
 
-const worstTenantName = "isolation: the worst tenant"
-
 // worstTenant is the most expensive seed with one node that the second act of `make attack` has found.
 var worstTenant = hostile.TenantOptions{
 	Seed: 1008, Scenes: []int{2, 5, 8, 11, 14, 17}, MaxBytes: hostile.MaxTenantBytes,
@@ -27,13 +26,14 @@ var worstTenant = hostile.TenantOptions{
 
 // measureWorstTenant measures the latency of a well-behaved tenant without and beside the worst one, and the memory
 // that the latter takes. The aims are at most twice the p99, and 256 MiB. Only our own broker is measured.
-func (o *options) measureWorstTenant(dir string, add addFigure) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+func (s *session) measureWorstTenant(ctx context.Context, e *entry) error {
+	dir, add := filepath.Join(s.tempDir, "tenant"), e.adder(own)
+	if err := os.Mkdir(dir, 0o755); err != nil {
 		return err
 	}
-	for range o.rounds {
-		o.logProgress("%s: odradek", worstTenantName)
-		cluster, err := attackcluster.StartForTenant(o.odradek, dir, 1, o.properties)
+	for range s.rounds {
+		s.logProgress("%s", e.Name)
+		cluster, err := attackcluster.StartForTenant(s.odradek, dir, 1, s.properties)
 		if err != nil {
 			return err
 		}
@@ -41,14 +41,14 @@ func (o *options) measureWorstTenant(dir string, add addFigure) error {
 		tenant.OnPhase = p.begin
 		report, err := hostile.RunTenant(cluster, tenant)
 		p.stop()
-		if err = errors.Join(err, p.err, cluster.Close(false)); err != nil {
-			return fmt.Errorf("%s: %w", worstTenantName, err)
+		if err = errors.Join(err, p.err, cluster.Close(false), ctx.Err()); err != nil {
+			return err
 		}
 		add("another tenant alone", "p99 ms", true, p.p99(hostile.Before))
 		add("another tenant beside it", "p99 ms", true, p.p99(hostile.During))
 		add("additional resident memory", "MiB", true, float64(report.Peak)/(1<<20))
 	}
-	return nil
+	return os.RemoveAll(dir)
 }
 
 // latencyProbe produces one record at a time as the well-behaved tenant.

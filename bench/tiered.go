@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -17,8 +18,6 @@ import (
 	"odradek/internal/ports"
 )
 
-const tieredName = "tiered storage"
-
 // tieredRun measures one broker with an object store.
 type tieredRun struct {
 	*options
@@ -30,17 +29,20 @@ type tieredRun struct {
 }
 
 // measureTiered measures only our own broker: Kafka has no plugin for a store.
-func (o *options) measureTiered(ctx context.Context, dir string, r *report) error {
+func (s *session) measureTiered(ctx context.Context, e *entry) (err error) {
 	addrs, err := ports.ReserveAddrs(1)
 	if err != nil {
 		return err
 	}
-	store, err := startStore(ctx, filepath.Join(dir, "store"))
+	store, err := startStore(ctx, filepath.Join(s.tempDir, "store"))
 	if err != nil {
 		return err
 	}
-	defer store.stop()
-	m := separateMeasurement{name: tieredName + " in " + store.name, nodes: 1, properties: map[string]string{
+	defer func() {
+		store.stop()
+		err = errors.Join(err, os.RemoveAll(store.dir))
+	}()
+	m := separate{nodes: 1, properties: map[string]string{
 		"odradek.remote.url": store.url, "odradek.http.address": addrs[0],
 		"remote.log.manager.task.interval.ms": "100", "odradek.remote.upload.interval.ms": "100",
 		"log.retention.check.interval.ms": "200",
@@ -52,21 +54,25 @@ func (o *options) measureTiered(ctx context.Context, dir string, r *report) erro
 		}
 		defer client.Close()
 		t := tieredRun{o, store, "http://" + addrs[0] + "/metrics", b, client, add}
-		err = o.makeTopic(ctx, b, steadyLoad.topic, steadyLoad.partitions)
+		err = b.makeTopic(ctx, steadyTopic, steadyLoad.partitions)
 		for i := 1; i <= o.rounds && err == nil; i++ {
-			o.logProgress("%s: round %d", m.name, i)
+			o.logProgress("%s: round %d", e.Name, i)
 			err = t.measureRound(ctx, fmt.Sprintf("tiered%d", i))
 		}
 		return err
 	}
-	return m.runOn(ctx, *o, "odradek", filepath.Join(dir, "broker"), r.figureAdder(m.name, 0))
+	return m.measureBroker(ctx, s, own, e)
 }
 
 // measureRound fills a new topic, lets the broker upload all of it at once, and reads it from the store.
 func (t *tieredRun) measureRound(ctx context.Context, topic string) error {
-	fill := measurement{command: "fetch", topic: topic,
-		args: fmt.Sprintf("--partitions 6 --record-size 1000 --batch-size 65536 --fill-mb %d", t.tieredMB)}
-	if _, err := t.runLoad(ctx, fill, t.broker, ""); err != nil {
+	if err := t.fill(
+		ctx,
+		t.broker,
+		topic,
+		t.tieredMB,
+		"--partitions 6 --record-size 1000 --batch-size 65536",
+	); err != nil {
 		return err
 	}
 	normal, err := t.measureP99(ctx, func() error {
@@ -77,7 +83,11 @@ func (t *tieredRun) measureRound(ctx context.Context, topic string) error {
 		return err
 	}
 	admin := kadm.NewClient(t.client)
+	var uploadTime time.Duration
+	var uploadUsage usage
 	uploading, err := t.measureP99(ctx, func() error {
+		before, start := t.broker.readUsage(), time.Now()
+		defer func() { uploadUsage, uploadTime = t.broker.readUsage().since(before), time.Since(start) }()
 		return t.configureAndWait(ctx, topic, "remote.storage.enable", "true", admin.ListLatestRemoteOffsets)
 	})
 	if err != nil {
@@ -87,11 +97,8 @@ func (t *tieredRun) measureRound(ctx context.Context, topic string) error {
 		return err
 	}
 	var read result
-	reading, err := t.measureP99(ctx, func() error {
-		out, err := t.runLoad(ctx, measurement{command: "fetch", topic: topic, args: "--no-verify"}, t.broker, "")
-		if err == nil {
-			read, err = parseResult(out)
-		}
+	reading, err := t.measureP99(ctx, func() (err error) {
+		read, err = load{command: "fetch", args: "--no-verify"}.generate(ctx, t.options, t.broker, topic, 0)
 		return err
 	})
 	if err != nil {
@@ -105,9 +112,13 @@ func (t *tieredRun) measureRound(ctx context.Context, topic string) error {
 	if err != nil {
 		return err
 	}
-	t.add("plain downloads", megabytes.name, false, plainRate)
-	t.add("a consumer with a cold cache", megabytes.name, false, read.MBPerSec)
-	t.add("a consumer with a cold cache", "times plain downloads", false, read.MBPerSec/plainRate)
+	upload, coldRead := "uploads to "+t.store.name, "cold read from "+t.store.name
+	t.add(upload, megabytes.name, false, float64(t.tieredMB)/uploadTime.Seconds())
+	t.add(upload, cpuPerRecord, true, uploadUsage.cpu/read.Records)
+	t.add("plain downloads from "+t.store.name, megabytes.name, false, plainRate)
+	t.add(coldRead, megabytes.name, false, read.MBPerSec)
+	t.add(coldRead, "times plain downloads", false, read.MBPerSec/plainRate)
+	t.add(coldRead, cpuPerRecord, true, read.usage.cpu/read.Records)
 	t.add("a producer, normally", p99.name, true, normal)
 	t.add("a producer during uploads", "times its normal p99", true, uploading/normal)
 	t.add("a producer during the cold read", "times its normal p99", true, reading/normal)
@@ -138,7 +149,7 @@ func (t *tieredRun) configureAndWait(
 // which the records were due.
 func (t *tieredRun) measureP99(ctx context.Context, work func() error) (float64, error) {
 	value := make([]byte, 1000)
-	failure := t.client.ProduceSync(ctx, &kgo.Record{Topic: steadyLoad.topic, Value: value}).FirstErr() // connects
+	failure := t.client.ProduceSync(ctx, &kgo.Record{Topic: steadyTopic, Value: value}).FirstErr() // connects
 	unix.Sync()
 	done := make(chan error, 1)
 	go func() { done <- work() }()
@@ -147,7 +158,7 @@ func (t *tieredRun) measureP99(ctx context.Context, work func() error) (float64,
 	for due, isLast := time.Now(), false; !isLast; due = due.Add(time.Millisecond) {
 		time.Sleep(time.Until(due))
 		pending.Add(1)
-		t.client.Produce(ctx, &kgo.Record{Topic: steadyLoad.topic, Value: value}, func(_ *kgo.Record, err error) {
+		t.client.Produce(ctx, &kgo.Record{Topic: steadyTopic, Value: value}, func(_ *kgo.Record, err error) {
 			times = append(times, time.Since(due)) // franz-go calls one promise at a time
 			failure = cmp.Or(failure, err)
 			pending.Done()
