@@ -40,7 +40,7 @@ type Store struct {
 	Len     int
 	After   string
 	ETag    string
-	Data    []byte        // must not be modified afterwards
+	Data    []byte        // must not be modified afterwards, unless the result is success or ErrCondition
 	Timeout time.Duration // after which the operation fails; positive
 	Task    *Task         // waits for the result
 }

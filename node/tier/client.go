@@ -43,6 +43,7 @@ type Client struct {
 	queue       []*item   // not started yet
 	loads       int       // in flight
 	uploads     int       // in flight
+	buffers     [][]byte  // of finished uploads, for the next ones; with uploads at most MaxUploads
 	pack        *pack     // that waits for further tails, or nil
 }
 

@@ -35,6 +35,7 @@ type Source interface {
 // offset up to which it has done so, also with an error. Rewind comes first if the log may have a tail.
 func (w *Writer) Upload(source Source, from int64) (end int64, err error) {
 	t, c := w.log.Task, w.log.Client
+	defer c.dropBuffersIfIdle()
 	var puts group
 	var segments []*segmentBuilder
 	for next := from; err == nil && puts.err == nil && source.Remaining(next) > 0; {
@@ -43,7 +44,7 @@ func (w *Writer) Upload(source Source, from int64) (end int64, err error) {
 			return from, err
 		}
 		c.uploads++
-		s := &segmentBuilder{object: w.newObject(next)}
+		s := &segmentBuilder{object: w.newObject(next), data: c.takeBuffer()}
 		err = s.build(t, source)
 		s.ensureTime(t)
 		next, segments = s.object.End, append(segments, s)
@@ -64,6 +65,22 @@ func (w *Writer) Upload(source Source, from int64) (end int64, err error) {
 		end = s.object.End
 	}
 	return end, err
+}
+
+// takeBuffer returns the empty buffer of a finished upload, or nil. A new one of SegmentBytes stops the shard for many
+// milliseconds, in which its pages are mapped and cleared.
+func (c *Client) takeBuffer() (buffer []byte) {
+	if last := len(c.buffers) - 1; last >= 0 {
+		buffer = c.buffers[last]
+		c.buffers = slices.Delete(c.buffers, last, last+1)
+	}
+	return buffer
+}
+
+func (c *Client) dropBuffersIfIdle() {
+	if c.uploads == 0 {
+		c.buffers = nil
+	}
 }
 
 // segmentBuilder makes one segment.
@@ -156,5 +173,8 @@ func (s *segmentBuilder) put(t *env.Task, l *Log) error {
 	}
 	err := l.Requests.Create(t, KeyOf(l.Key, &s.object), data)
 	s.isUploaded = err == nil
+	if s.isUploaded { // otherwise a late request may still read the data
+		l.Client.buffers = append(l.Client.buffers, data[:0])
+	}
 	return err
 }

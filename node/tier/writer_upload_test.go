@@ -29,6 +29,36 @@ func TestAnUploadOfFewRecordsNeedsLittleMemory(t *testing.T) {
 	}
 }
 
+// countingSource counts the segments that begin without a buffer.
+type countingSource struct {
+	*fixture
+	newBuffers *int
+}
+
+func (s countingSource) Read(t *env.Task, dst []byte, from int64, maxBytes int) (storage.Verified, error) {
+	if cap(dst) == 0 {
+		*s.newBuffers++
+	}
+	return s.fixture.Read(t, dst, from, maxBytes)
+}
+
+func TestUploadsReuseTheirBuffersAndThenFreeThem(t *testing.T) {
+	err := runFixture(env.Knobs{RemoteSegmentBytes: 1}, func(f *fixture) error {
+		for range 40 {
+			f.append(1, 0)
+		}
+		c, source := f.log.Client, countingSource{f, new(int)}
+		_, err := NewEmptyWriter(f.log, 0, 0).Upload(source, 0)
+		if *source.newBuffers > c.MaxUploads || len(c.buffers) > 0 {
+			t.Errorf("%d buffers for %d uploads at a time; %d remain", *source.newBuffers, c.MaxUploads, len(c.buffers))
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // failingSource has producers, and cannot read its last two records.
 type failingSource struct{ *fixture }
 
