@@ -22,7 +22,6 @@ var SmallJVM = []string{"-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1
 type Setup struct {
 	Dir       string            // for its logs and configuration; created if it does not exist
 	Overrides map[string]string // Kafka properties that replace those of Properties
-	JVM       []string          // flags of the JVM; nil means SmallJVM
 	Listeners []string          // further listeners, NAME://host:port
 }
 
@@ -78,9 +77,6 @@ func (s Setup) run(
 	if err := n.Kafka.Format(ctx, config, append(flags, "--ignore-formatted")...); err != nil {
 		return nil, fmt.Errorf("format Kafka's storage: %w", err)
 	}
-	if s.JVM != nil {
-		n.Kafka.JVM = s.JVM
-	}
 	return launch(ctx, n)
 }
 
@@ -114,9 +110,6 @@ func (k *Kafka) Addr() string { return k.node.Addr }
 
 // Transport returns the transport for scripts.
 func (k *Kafka) Transport() KafkaTCP { return KafkaTCP{TCP{k.node.Addr}, k.node.Controller} }
-
-// Pid returns the id of the process.
-func (k *Kafka) Pid() int { return k.node.Pid() }
 
 // Stop ends the process, if it is running, with SIGTERM. It kills one that takes too long.
 func (k *Kafka) Stop() error {
