@@ -146,6 +146,23 @@ func TestRecoverySyncsTheRecordsItKeeps(t *testing.T) {
 	}
 }
 
+func TestRecoveryWritesSmallBatchesTogether(t *testing.T) {
+	d := newPlainDriver(t, 2)
+	d.config.SegmentBytes = 1 << 20
+	d.fill(t, 50)
+	d.crash()
+	var written []int64
+	d.onOperation = func(op *env.Disk) {
+		if op.Kind == env.Write && strings.HasSuffix(d.openFiles[op.File], ".log") {
+			written = append(written, int64(len(op.Data)))
+		}
+	}
+	must(t, d.reopen(true))
+	if len(written) != 1 || written[0] != d.log.Size() {
+		t.Errorf("a log of %d bytes was written in pieces of %v", d.log.Size(), written)
+	}
+}
+
 func TestFilesOfHalfDoneWorkAreSweptAway(t *testing.T) {
 	d := newPlainDriver(t, 3)
 	d.fill(t, 5)

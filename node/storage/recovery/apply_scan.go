@@ -1,10 +1,8 @@
 package recovery
 
 import (
-	"fmt"
 	"slices"
 
-	"odradek/node/env"
 	"odradek/node/record"
 	"odradek/node/storage/checkpoint"
 	"odradek/node/storage/segment"
@@ -67,22 +65,11 @@ func (a applier) scanWholeSegment() error {
 func (a applier) rewriteBatch(f finding) error {
 	s, b := f.segment, record.Batch(f.data)
 	a.changed = true
-	if err := writeAt(a.t, s, f.position, b); err != nil {
+	if err := a.writer.write(a.t, s, f.position, b); err != nil {
 		return err
 	}
 	a.Append(s, b)
 	a.End = b.NextOffset()
-	return nil
-}
-
-// writeAt writes a batch to a position in the file of a segment.
-func writeAt(t *env.Task, s *segment.Segment, position int64, b record.Batch) error {
-	if err := s.Open(t); err != nil {
-		return err
-	}
-	if done := t.Do(env.Disk{Kind: env.Write, File: s.File, Off: position, Data: b}); done.Err != nil {
-		return fmt.Errorf("write segment %d: %w", s.Base, done.Err)
-	}
 	return nil
 }
 
@@ -99,6 +86,9 @@ func (a applier) skipDamage(s *segment.Segment, d segment.Damage) {
 
 // endSegment moves the cursor to the next segment. It syncs the current one if anything was written again.
 func (a applier) endSegment() error {
+	if err := a.writer.flush(a.t); err != nil {
+		return err
+	}
 	s := a.scan.segment
 	a.RecoveredBytes += s.Size - a.scan.position
 	limit := a.Point.Offset

@@ -16,7 +16,7 @@
 // The survey changes no file, with one exception: package segment saves an index whenever it has had
 // to rebuild it.
 //
-// The scan is the part that reads records:
+// The scan is the part that reads records, and writes them again in large pieces (batch_writer.go):
 //
 //	segments below the point | the segment of the point              | later segments
 //	only their sizes         | before it headers, after it all batches, with their CRC

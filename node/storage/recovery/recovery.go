@@ -60,6 +60,7 @@ type state struct {
 	files   map[string]bool // those without an offset in their name, before anything but a swap was applied
 	changed bool            // there were records past the recovery point, or something was repaired
 	scan    cursor
+	writer  batchWriter // is flushed at the end of each scanned segment, and of a replay
 }
 
 // cursor is the place of the scan. While it reads a segment, the Size of that segment is the position

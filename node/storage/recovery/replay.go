@@ -72,6 +72,9 @@ func (r *replay) run(durableEnd int64) (isDone bool, err error) {
 		return false, nil
 	}
 	isDone, err = r.replaySegments()
+	if err == nil {
+		err = r.writer.flush(r.t)
+	}
 	if err != nil {
 		return false, err
 	}
@@ -165,7 +168,7 @@ func (r *replay) rewriteIntact() error {
 // writeBatch writes a batch after the last one.
 func (r *replay) writeBatch(b record.Batch) error {
 	s := r.current
-	if err := writeAt(r.t, s, r.position, b); err != nil {
+	if err := r.writer.write(r.t, s, r.position, b); err != nil {
 		return err
 	}
 	if !slices.Contains(r.written, s) {
