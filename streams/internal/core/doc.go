@@ -28,6 +28,7 @@
 //	input_*.go           where positions come from, and how they survive a restart
 //	worker_idle.go       idle partitions
 //	task_alignment.go    bounded memory, and why there is no deadlock
+//	input_copy.go        memory of the records that wait
 //	version_changes.go   the changes of a topology that stop the start
 //	input_fill.go        new tables
 //

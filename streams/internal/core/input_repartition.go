@@ -112,6 +112,9 @@ func (t *Task) enqueueRepartitioned(in *input, records []Record) {
 	if len(records) > 0 && lowest.Time != Never {
 		in.batchBounds = append(in.batchBounds, lowest)
 		in.lastBatch = t.Host().Now()
+		for _, l := range in.lanes {
+			l.copyWaiting(records[0].Offset, lowest)
+		}
 	}
 }
 

@@ -62,6 +62,7 @@ func measureCase(name string) (err error) {
 	cluster, err := local.Start(context.Background(),
 		local.Setup{Binary: *binary, Dir: dir, Nodes: 1, Properties: map[string]string{
 			"group.initial.rebalance.delay.ms": "0", "log.cleaner.enable": "false",
+			"log.retention.ms": "-1", // the backlogs are older than the default
 		}})
 	if err != nil {
 		return err
