@@ -43,6 +43,7 @@ type Knobs struct {
 	IdleCloses          int           `json:",omitzero" small:"1..2"`
 	SavedHighWatermarks int           `json:",omitzero" small:"1..3"`
 	UnsavedBytes        int64         `json:",omitzero" small:"1..20000"`
+	UnsavedSegments     int           `json:",omitzero" small:"1..8"` // also in package partition
 	CheckpointPeriod    time.Duration `json:",omitzero" small:"100ms..500ms"`
 	ManifestPeriod      time.Duration `json:",omitzero" small:"100ms..500ms"`
 	ISRChanges          int           `json:",omitzero" small:"1..3"`

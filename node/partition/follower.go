@@ -1,6 +1,7 @@
 package partition
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -215,11 +216,16 @@ func (f *Follower) overlapsLeaderStart(r *Response) bool {
 	return overlaps && (l.End() > l.Start() || (l.HasSegments() && !b.IsGap()))
 }
 
+// maxNewSegments bounds the segments that one response creates. With segment.ms=1 it could be thousands, which a
+// restart would have to recover.
+const maxNewSegments = 16
+
 // appendBatches appends the batches of a response. The last one may be incomplete and is then
-// ignored.
+// ignored. So are those after maxNewSegments: the next fetch gets them again.
 func (f *Follower) appendBatches(now env.Time, x *Fetch, records []byte, out *env.Outbox) error {
+	limit := f.local.log.SegmentCount() + cmp.Or(out.Knobs.UnsavedSegments, maxNewSegments)
 	for b, err := range record.Batches(records) {
-		if errors.Is(err, record.ErrTruncated) {
+		if errors.Is(err, record.ErrTruncated) || f.local.log.SegmentCount() >= limit {
 			return nil
 		}
 		if err == nil {

@@ -15,6 +15,7 @@ import (
 
 // Most produced batches are validated at once. If that would make the step long (see decompress.Pacer), a task
 // validates the batch. Later batches of the partition wait behind it, so that their order stays the same.
+// Batches also wait there while the checkpoints of their log are behind.
 
 // maxValidationExcess is the excess (see machine.Quotas) above which a task validates no batch of a client. The
 // batch does not wait for the quota, because those of other clients would wait behind it.
@@ -39,7 +40,7 @@ func (j *AppendJob) validatePart(i int, r *Replica, err error) {
 		return
 	}
 	w.invalid = decompress.ErrPostponed
-	if len(r.validations.waiting) == 0 {
+	if len(r.validations.waiting) == 0 && !j.s.checkpointer.isBehind(r) {
 		c := j.s.pacer.Quick(len(w.records()), &j.s.Out.Knobs)
 		j.s.Out.For(j.cause, func() { w.invalid = w.validate(r, c) })
 	}
@@ -90,6 +91,9 @@ func (q *validationQueue) validateAll(t *env.Task, pacer *decompress.Pacer) erro
 	for len(q.waiting) > 0 {
 		w := q.waiting[0].w
 		t.SetCause(w.j.cause)
+		if err := w.j.s.checkpointer.catchUp(t, w.r); err != nil {
+			return err
+		}
 		work := func(c *record.Compressor) error {
 			if excess, _ := w.j.s.Excess(); excess > maxValidationExcess {
 				return kerr.RequestTimedOut

@@ -17,7 +17,16 @@ const (
 	unsavedPerLog   = 1 << 20
 )
 
-// checkpointer bounds what a restart has to read again, by checkpoints of one log at a time.
+// Bounds of the segments past the recovery points. A log writes a checkpoint after each roll, but it can create
+// segments faster than it saves them, and a restart needs more than a millisecond for each. The active logs of a shard
+// share maxUnsavedSegments, and each may have at least unsavedSegmentsPerLog.
+const (
+	maxUnsavedSegments    = 256
+	unsavedSegmentsPerLog = 4
+)
+
+// checkpointer bounds what a restart has to read again, by checkpoints of one log at a time. It also says when a log
+// has so many new segments that its next records have to wait.
 //
 // Invariant: unsaved is the sum of Replica.unsaved.
 type checkpointer struct {
@@ -32,6 +41,29 @@ type checkpointer struct {
 func (c *checkpointer) limit() int64 {
 	limit := max(minUnsavedLimit, int64(len(c.active.list))*unsavedPerLog)
 	return min(limit, cmp.Or(c.shard.Out.Knobs.UnsavedBytes, maxUnsavedLimit))
+}
+
+// isBehind reports whether a log has too many segments past its recovery point. Producers and the fetcher then call
+// catchUp before they append more.
+func (c *checkpointer) isBehind(r *Replica) bool {
+	if r.state != stateOpen || r.log.StateIncomplete() {
+		return false
+	}
+	total := cmp.Or(c.shard.Out.Knobs.UnsavedSegments, maxUnsavedSegments)
+	share := total / max(len(c.active.list), 1)
+	return storage.SegmentsToRecover(r.log) > max(share, min(total, unsavedSegmentsPerLog))
+}
+
+// catchUp waits for a checkpoint of a log that isBehind. Its only error is env.ErrCancelled: the log reports a failure
+// of its disk itself, and a checkpoint that finds no space must not keep records waiting.
+func (c *checkpointer) catchUp(t *env.Task, r *Replica) error {
+	if !c.isBehind(r) {
+		return nil
+	}
+	if err := storage.AwaitCheckpoint(t, r.log); errors.Is(err, env.ErrCancelled) {
+		return err
+	}
+	return nil
 }
 
 // count updates the number of bytes past the recovery point, for a replica and in total.

@@ -177,9 +177,24 @@ func (f *fetcher) nextFetch(r *Replica) partitionFetch {
 	return w
 }
 
-// isPaused reports whether a replica waits after an error, for space on its disk, or for the removal of its loss flag.
+// isPaused reports whether a replica waits after an error, for space on its disk, for a checkpoint, or for the removal
+// of its loss flag.
 func (f *fetcher) isPaused(r *Replica) bool {
-	return f.shard.Now.Mono < r.fetching.pauseUntil || r.partition.Loss().IsFlagged()
+	return f.shard.Now.Mono < r.fetching.pauseUntil || r.fetching.isSaving || r.partition.Loss().IsFlagged()
+}
+
+// pauseIfBehind pauses a replica that has too many new segments, until a checkpoint has saved them.
+func pauseIfBehind(r *Replica) {
+	if r.fetching.isSaving || !r.s.checkpointer.isBehind(r) {
+		return
+	}
+	r.fetching.isSaving = true
+	r.readLog(func(t *env.Task) error { return r.s.checkpointer.catchUp(t, r) }, func(error) {
+		r.fetching.isSaving = false
+		if f := r.fetching.fetcher; f != nil { // the leader may have changed
+			f.schedule(r)
+		}
+	})
 }
 
 // send sends the next request and handles its response.
@@ -298,6 +313,9 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	}
 	if r.log != nil && r.log.NeedsSync() {
 		r.scheduleSync()
+	}
+	if len(response.Records) > 0 {
+		pauseIfBehind(r)
 	}
 	switch {
 	case err == nil:

@@ -23,6 +23,7 @@ type fetchStatus struct {
 	queued      bool          // it is in fetcher.queue
 	isCaughtUp  bool          // after the last response it had the leader's high watermark
 	mustRefetch bool          // the leader sent records while the log was closed, and has to send them again
+	isSaving    bool          // no fetch before a checkpoint of the log has ended
 	pauseUntil  time.Duration // no fetch before this time
 	failures    int           // failed fetches in a row
 }

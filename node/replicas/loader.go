@@ -48,6 +48,7 @@ type loader struct {
 	openAtStartLeft   int64      // how many more logs are queued that nothing needs yet; at first odradek.open.at.start
 	scheduled         bool       // scheduleBackground has set its timer
 	loading           int        // logs that are being opened
+	progress          loadProgress
 }
 
 // withReplica calls f with the replica of a partition when its log is open, at once or later, or
@@ -216,6 +217,7 @@ func (l *loader) run() {
 			return
 		}
 		l.loading++
+		l.progress.started++
 		r.jobs.add(jobOpen)
 		l.shard.Start(r.load, func(err error) {
 			l.loading--

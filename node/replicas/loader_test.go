@@ -3,6 +3,7 @@ package replicas
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -108,5 +109,34 @@ func TestALogWithRecordsInAnOldJournalWaitsForTheReplay(t *testing.T) {
 	}
 	if end := s.journals.oldEnd(&needed.files); indices(l.waitingForJournal) != "[0]" || end != 7 {
 		t.Errorf("waiting: %s; the journal ends at %d", indices(l.waitingForJournal), end)
+	}
+}
+
+func TestOnlyALongStartLogsItsProgress(t *testing.T) {
+	s := newSet(t)
+	l := &s.loader
+	var lines []string
+	runFor := func(d time.Duration) {
+		for range d / tickPeriod {
+			s.Now.Mono += tickPeriod
+			l.logProgress()
+			for _, e := range s.Out.Take() {
+				text, _, _ := strings.Cut(e.(env.Log).Text, ".")
+				lines = append(lines, text)
+			}
+		}
+	}
+	for _, busy := range []time.Duration{progressInterval, 3 * time.Second} {
+		l.progress.started, l.loading, l.queue = 5, 2, []*Replica{nil}
+		runFor(busy)
+		l.loading, l.queue = 0, nil
+		runFor(time.Minute)
+	}
+	want := []string{
+		"shard 1 has been opening logs for 2s: 3 done, 2 in progress, 1 queued, 0 waiting for the replay of a journal",
+		"shard 1 has finished opening logs: 5 in 3s",
+	}
+	if !slices.Equal(lines, want) {
+		t.Errorf("got %q, want %q", lines, want)
 	}
 }

@@ -66,6 +66,7 @@ func (s *Set) tickPartitions() {
 		r.partition.Follower().FollowLeaderStart(s.Now, s.Out)
 	}
 	s.obstacles.check(s.shard, &s.active)
+	s.loader.logProgress()
 	hasRemoved := false
 	s.active.removeIdle(func(r *Replica) {
 		s.checkpointer.count(r)

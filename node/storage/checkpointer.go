@@ -67,7 +67,11 @@ func (c *checkpointer) startAfterRoll(now env.Time, out *env.Outbox) {
 		return
 	}
 	c.checkpointedActive = s
-	c.opts.Tasks.Start(now, out, c.run, nil)
+	c.opts.Tasks.Start(now, out, c.run, func(now env.Time, err error, out *env.Outbox) {
+		if err == nil { // the log may have rolled meanwhile, and get no further records
+			c.startAfterRoll(now, out)
+		}
+	})
 }
 
 // checkpointState is the state of the log at one moment, as a checkpoint saves it.

@@ -30,3 +30,11 @@ func (l *Log) HighWatermarkUnsaved() bool { return l.checkpoints.isHighWatermark
 // SaveHighWatermark saves the high watermark alone, by one small write and a sync. Its errors are
 // those of Checkpoint.
 func (l *Log) SaveHighWatermark(t *env.Task) error { return l.checkpoints.saveHighWatermark(t) }
+
+// AwaitCheckpoint is Log.Checkpoint for a caller that waits while the log is busy. It does nothing if all records are
+// saved by then, or if the state of the log is incomplete.
+func AwaitCheckpoint(t *env.Task, l *Log) error { return l.checkpoints.runWhenPossible(t) }
+
+// SegmentsToRecover returns how many segments of a log begin after its recovery point. A recovery would sync each of
+// them, and write its indexes.
+func SegmentsToRecover(l *Log) int { return l.segments.SegmentsToRecover() }

@@ -7,7 +7,11 @@ import (
 	"time"
 
 	"odradek/node/config"
+	"odradek/node/record"
 	"odradek/node/storage/segment"
+	"odradek/node/wire"
+	"odradek/sim/workload/kafka"
+	"odradek/sim/world"
 )
 
 const (
@@ -63,5 +67,50 @@ func TestASegmentThatAReadFindsMissingIsRepaired(t *testing.T) {
 	c.findLeader()
 	if p := c.fetch(c.leader, c.leader, 13, 2, -1, 0); len(p.RecordBatches) == 0 {
 		t.Errorf("the records cannot be read: error %d", p.ErrorCode)
+	}
+}
+
+// segmentsWithoutIndex returns how many segments of a node no checkpoint has saved.
+func segmentsWithoutIndex(n *world.Node) (count int) {
+	for _, file := range n.Disk().Paths() {
+		switch {
+		case !strings.Contains(file, "/t-0/"):
+		case strings.HasSuffix(file, segment.LogSuffix):
+			count++
+		case strings.HasSuffix(file, segment.IndexSuffix):
+			count--
+		}
+	}
+	return count
+}
+
+// The first replica gets the burst from a producer, and the second one from the leader, when it has started again.
+func TestABurstOfSegmentsWaitsForTheirCheckpoints(t *testing.T) {
+	const segments, limit = 600, 256 + 16 + 1
+	c := newRackCluster(t, config.Setting{Key: "log.retention.ms", Value: "-1"})
+	c.create([]int32{1, 2})
+	c.configure("segment.ms=1")
+	leader, follower := c.w.Nodes()[0], c.w.Nodes()[1]
+	c.stop(follower)
+	conn := c.w.Dial(leader, func([]byte) {}, func() {})
+	for i := range int64(segments) {
+		batch := kafka.BuildBatch(record.NewBuilder(nil), []record.Record{{Timestamp: 1_700_000_000_000 + 2*i}})
+		req := produceRequest(batch)
+		req.TimeoutMillis = 60_000
+		conn.Send(wire.AppendRequest(nil, int32(i), "test", req))
+	}
+	for _, n := range []*world.Node{leader, follower} {
+		if n.Down() {
+			n.Start()
+		}
+		most, last := 0, "/data/t-0/"+segment.FileName(segments-1, segment.IndexSuffix)
+		eventually(t, c.w, time.Minute, 20*time.Millisecond, "the last segment is saved", func() bool {
+			most = max(most, segmentsWithoutIndex(n))
+			_, exists := n.Disk().Cached(last)
+			return exists
+		})
+		if most > limit {
+			t.Errorf("node %d had %d segments that a start would have to recover", n.Index()+1, most)
+		}
 	}
 }

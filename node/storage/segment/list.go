@@ -140,6 +140,9 @@ func (l *List) BytesToRecover() (bytes int64) {
 	return bytes
 }
 
+// SegmentsToRecover returns how many segments begin after the recovery point.
+func (l *List) SegmentsToRecover() int { return len(l.segments) - l.countUpTo(l.dir.Point.Offset) }
+
 // SealedSegments returns the range in which the sealed segments begin that do not change any more, and their total
 // size in bytes.
 func (l *List) SealedSegments() (from, to, bytes int64) {
