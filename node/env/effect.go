@@ -23,7 +23,7 @@ type (
 	// sent in order. The bytes include the size prefix of the frame.
 	//
 	// Frame is the buffer of a Request that is no longer used, or nil. The world reuses it for
-	// other requests.
+	// other requests. On a dialed connection it is the buffer of a response.
 	Reply struct {
 		Conn  ConnID
 		Parts []Part

@@ -16,8 +16,8 @@ const (
 	sizeClasses = 16
 )
 
-// bufferPool holds the buffers into which requests are read. The garbage collector frees those
-// that are not used.
+// bufferPool holds the buffers into which requests and large responses are read. The garbage collector frees
+// those that are not used.
 type bufferPool struct {
 	pools   [sizeClasses]sync.Pool // of *[]byte
 	holders sync.Pool              // empty *[]byte for pools, so that put does not allocate
@@ -59,6 +59,18 @@ func (f *bufferPool) get(n int) []byte {
 	*box = nil
 	f.holders.Put(box)
 	return buf
+}
+
+// minPooledResponse is the size from which a response of another node gets a buffer from the pool. Only followers
+// return theirs, and most small responses are not for them.
+const minPooledResponse = 8 << 10
+
+// getForResponse is get for the response of another node.
+func (f *bufferPool) getForResponse(n int) []byte {
+	if n < minPooledResponse {
+		return make([]byte, 0, n)
+	}
+	return f.get(n)
 }
 
 // put returns a buffer to the pool. Buffers that are not from get are ignored.

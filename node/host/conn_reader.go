@@ -95,7 +95,9 @@ func (c *conn) deliver(frame []byte) error {
 // splitter returns the splitter for requests, or for responses on a dialed connection.
 func (c *conn) splitter() *wire.Splitter {
 	if c.id.Dialed() {
-		return wire.NewResponseSplitter()
+		s := wire.NewResponseSplitter()
+		s.SetAllocator(c.host.buffers.getForResponse)
+		return s
 	}
 	if !c.limited { // another controller: frames of the metadata quorum are larger
 		return wire.NewSplitter(wire.ControllerFrameLimits)

@@ -33,6 +33,8 @@ type Link struct {
 	posted    [][]byte // frames without a response that wait for the connection
 	sent      []*call  // requests without a response, in the order in which they were sent
 	lastID    int32    // last correlation id
+	frame     []byte   // see Frame
+	unused    []byte   // see Reuse
 }
 
 // call is one request over a link. It is also the timer for its response.
@@ -75,6 +77,13 @@ func (l *Link) Forward(from *wire.Sender, req kmsg.Request, timeout time.Duratio
 	}
 	l.send(c)
 }
+
+// Frame returns the buffer to which the bytes of a response refer. It is valid only while done is called with that
+// response.
+func (l *Link) Frame() []byte { return l.frame }
+
+// Reuse returns a result of Frame to the world, with the next request. Nothing may refer to its bytes any more.
+func (l *Link) Reuse(frame []byte) { l.unused = frame }
 
 // Ping sends an ApiVersions request, which costs the other node least. done gets nil when it has
 // responded.
@@ -136,7 +145,8 @@ func (l *Link) send(c *call) {
 		return
 	}
 	l.sent = append(l.sent, c)
-	l.m.Out.Emit(&env.Reply{Conn: l.conn, Parts: []env.Part{{Bytes: request}}})
+	l.m.Out.Emit(&env.Reply{Conn: l.conn, Parts: []env.Part{{Bytes: request}}, Frame: l.unused})
+	l.unused = nil
 }
 
 // dialed is called when a connection is established.
@@ -181,7 +191,9 @@ func (m *Machine) received(ev *env.Request) {
 		c.finish(nil, ErrDisconnected)
 		return
 	}
+	l.frame = ev.Frame
 	c.finish(resp, nil)
+	l.frame = nil
 }
 
 // disconnected is called when a connection was closed, or could not be established.
@@ -208,7 +220,7 @@ func (l *Link) Close() {
 // reset forgets the connection.
 func (l *Link) reset() {
 	delete(l.m.links, l.conn)
-	l.conn, l.connected, l.posted = 0, false, nil
+	l.conn, l.connected, l.posted, l.unused = 0, false, nil, nil
 }
 
 // ResetTimeouts sets a new timeout for all requests that have no response yet.

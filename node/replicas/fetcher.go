@@ -33,6 +33,7 @@ type fetcher struct {
 	replicas      []*Replica // that follow the node
 	queue         []*Replica // replicas whose next fetch may have changed
 	session       fetchSession
+	frame         fetchedFrame
 	firstReplica  int  // index of the first replica in the next full request
 	scheduled     bool // wake is called at the end of the step
 	inFlight      bool // a fetch has no response yet
@@ -117,7 +118,11 @@ func (f *fetcher) wake() {
 		f.enqueueAll()
 	}
 	isSynced := f.updateSession()
+	if isSynced && len(f.session.parts) == 0 {
+		f.frame.reset(nil)
+	}
 	if isSynced && len(f.session.parts) > 0 {
+		f.link.Reuse(f.frame.take())
 		f.send()
 	}
 }
@@ -222,6 +227,7 @@ func (f *fetcher) send() {
 			f.pause()
 		default:
 			f.failures = 0
+			f.frame.reset(f.link.Frame())
 			f.handle(got)
 			f.wake()
 		}
@@ -286,6 +292,7 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 		switch {
 		case key == ProducersTag:
 			response.Producers = value
+			f.frame.reset(nil) // a restart of the log may keep them
 		case key == PurgeTag && len(value) == 8:
 			response.PurgeID = binary.BigEndian.Uint64(value)
 		}
@@ -305,6 +312,7 @@ func (f *fetcher) handlePartition(w *partitionFetch, x *kmsg.FetchResponseTopicP
 	}
 	r.fetching.mustRefetch = false
 	r.s.replicas.changes.add(r)
+	f.frame.lendTo(r.log)
 	err := r.partition.Follower().HandleResponse(f.shard.Now, w.fetch, response, f.shard.Out)
 	r.fetching.isCaughtUp = err == nil && r.partition.Log().End() >= x.HighWatermark
 	f.enqueue(r)

@@ -86,3 +86,18 @@ func (l *Log) DiscardJournaled(now env.Time, out *env.Outbox) { l.flusher.journa
 // disk truncates nothing below Written: otherwise the leader could put other records at the same
 // offsets in the same leader epoch, and the followers could not detect it.
 func (l *Log) SetReplicated() { l.replicated = true }
+
+// Loan says for how long a log refers to the bytes of batches that are appended after NewLoan.
+type Loan struct {
+	log        *Log
+	generation int
+}
+
+// NewLoan is called before batches are appended whose memory the caller wants to reuse.
+func NewLoan(l *Log) Loan { return Loan{l, l.status.Generation} }
+
+// HasEnded reports whether all records of the log are flushed. It is never true after a truncation, a failure or a
+// close: writes of removed records may then be in flight.
+func (x Loan) HasEnded() bool {
+	return x.generation == x.log.status.Generation && x.log.IsFlushed(x.log.End()-1)
+}

@@ -12,6 +12,8 @@ const (
 	minStaged     = stagingLen / 2 // of a larger frame must have arrived before it gets memory
 	initialAlloc  = 128 << 10      // a frame of up to twice this size is allocated at once
 	growthFactor  = 8              // memory is at most 2*growthFactor times the bytes that arrived
+
+	initialResponseAlloc = 8 << 20 // replaces initialAlloc for responses, so that fetched records are not copied
 )
 
 // FrameLimits bound the sizes of frames of one connection, in bytes without the size prefix.
@@ -44,6 +46,7 @@ var ControllerFrameLimits = FrameLimits{Raft: 100<<20 + 1<<10, Forwarded: 9 << 2
 type Splitter struct {
 	limits    FrameLimits
 	minSize   int    // smallest size of a frame
+	initial   int    // initialAlloc or initialResponseAlloc
 	staging   []byte // bytes read that belong to no frame yet: staging[r:w]
 	r, w      int
 	frame     []byte // current frame: len bytes have arrived, cap are allocated
@@ -56,7 +59,7 @@ type Splitter struct {
 
 // NewSplitter returns a Splitter for the requests of one connection.
 func NewSplitter(caps FrameLimits) *Splitter {
-	return &Splitter{limits: caps, minSize: minFrame, allocate: newBuffer}
+	return &Splitter{limits: caps, minSize: minFrame, initial: initialAlloc, allocate: newBuffer}
 }
 
 // SetAllocator sets the function that returns buffers for frames: empty ones with at least the
@@ -75,7 +78,8 @@ const MaxResponse = 128 << 20
 // NewResponseSplitter returns a Splitter for the responses of another node.
 func NewResponseSplitter() *Splitter {
 	return &Splitter{
-		limits: FrameLimits{Produce: MaxResponse, Other: MaxResponse}, minSize: minResponse, allocate: newBuffer,
+		limits: FrameLimits{Produce: MaxResponse, Other: MaxResponse}, minSize: minResponse,
+		initial: initialResponseAlloc, allocate: newBuffer,
 	}
 }
 
@@ -208,7 +212,7 @@ func (s *Splitter) grow() {
 	if len(s.frame) < s.capacity() {
 		return
 	}
-	room := max(initialAlloc, growthFactor*len(s.frame))
+	room := max(s.initial, growthFactor*len(s.frame))
 	if s.frameSize <= 2*room {
 		room = s.frameSize
 	}

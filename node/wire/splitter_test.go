@@ -174,6 +174,17 @@ func TestAnOrdinaryFrameIsAllocatedOnce(t *testing.T) {
 	}
 }
 
+func TestALargeResponseGetsOneBuffer(t *testing.T) {
+	s, buffers, frames := NewResponseSplitter(), 0, 0
+	s.SetAllocator(func(size int) []byte {
+		buffers++
+		return newBuffer(size)
+	})
+	if err := s.Feed(frameOf(Produce, 1<<20), func([]byte) { frames++ }); err != nil || frames != 1 || buffers != 1 {
+		t.Fatalf("%d frames in %d buffers: %v", frames, buffers, err)
+	}
+}
+
 // allocatedBytes returns the number of bytes that a call of f allocates.
 func allocatedBytes(f func()) int64 {
 	var before, after runtime.MemStats
