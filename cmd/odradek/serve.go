@@ -134,6 +134,7 @@ func (c *serveCmd) serve(settings *config.Broker) (err error) {
 		return errors.Join(err, closeDebug(), stop(), unlock())
 	}
 	assert.Expensive = false
+	go releaseIdleHeap(ctx)
 	return errors.Join(host.Run(ctx, cfg, machines), closeHTTP(), closeDebug(), stop(), unlock())
 }
 
