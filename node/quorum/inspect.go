@@ -79,6 +79,11 @@ func (v View) IsLeading() bool {
 		q.rawNode.BasicStatus().RaftState == raft.StateLeader
 }
 
+// IsHandingOver reports whether a leader tries to transfer its role, see Quorum.Resign.
+func (v View) IsHandingOver() bool {
+	return v.IsLeading() && v.voter.rawNode.BasicStatus().LeadTransferee != raft.None
+}
+
 // Vote returns the term that raft has, and the node for which it has voted in it, or -1. ok is false unless raft runs.
 func (v View) Vote() (term uint64, node int32, ok bool) {
 	if v.voter == nil || v.voter.rawNode == nil {

@@ -15,7 +15,7 @@ const TickInterval = 100 * time.Millisecond
 // Timeouts of raft, in ticks. A follower that does not hear from a leader starts an election after
 // one to two times electionTicks. (Kafka: controller.quorum.election.timeout.ms is 1000,
 // controller.quorum.fetch.timeout.ms 2000.) A leader that does not hear from a majority resigns
-// after electionTicks.
+// after one to two times electionTicks. An attempt to hand over begins the current period again.
 const (
 	electionTicks  = 10
 	heartbeatTicks = 2

@@ -21,6 +21,12 @@ const maxSilentTicks = 2*10 + 1
 
 // checkMajority checks that a leader resigns when it is cut off.
 func (p *quorumProcess) checkMajority() error {
+	if p.view.IsHandingOver() { // raft's timer has begun again, and the leader looks once more after it has expired
+		p.handOverTick = p.progress.Ticks()
+	}
+	if p.handOverTick > 0 && p.progress.Ticks()-p.handOverTick <= maxSilentTicks/2+1 {
+		return nil
+	}
 	voters, heard := p.view.Voters(), 0
 	for _, v := range voters {
 		if v.ID == id(p.node) || p.progress.Ticks()-p.lastMessageTick[v.ID] <= maxSilentTicks {

@@ -100,6 +100,7 @@ type quorumProcess struct {
 	progress        quorum.Progress
 	replica         *models.QuorumReplica
 	lastMessageTick map[int32]int // by node id
+	handOverTick    int           // the last one at which it was handing over; 0: none
 }
 
 // stepped checks a step of machine 0.

@@ -208,7 +208,7 @@ func (x *Checker) describeLog(n *world.Node, p *partitionState, r replicas.State
 	}
 	if p.original != nil {
 		l.Committed = r.HighWatermark // later records may be others than the committed ones
-		l.Compressor = p.original.compressor
+		l.Compressor = x.compressor
 	}
 	l.CheckBatches = func(log *storage.Log, batches []record.Batch, committed int64) error {
 		return p.checkOpened(n, log, batches, committed)
