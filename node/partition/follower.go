@@ -213,7 +213,7 @@ func (f *Follower) isStale(x *Fetch) bool {
 func (f *Follower) overlapsLeaderStart(r *Response) bool {
 	l, b := f.local.log, record.Batch(r.Records)
 	overlaps := len(b) >= record.HeaderSize && r.LogStart >= l.End() && b.BaseOffset() < l.End()
-	return overlaps && (l.End() > l.Start() || (l.HasSegments() && !b.IsGap()))
+	return overlaps && (l.End() > l.Start() || (l.SegmentCount() > 0 && !b.IsGap()))
 }
 
 // maxNewSegments bounds the segments that one response creates. With segment.ms=1 it could be thousands, which a

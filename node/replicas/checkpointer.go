@@ -51,7 +51,7 @@ func (c *checkpointer) isBehind(r *Replica) bool {
 	}
 	total := cmp.Or(c.shard.Out.Knobs.UnsavedSegments, maxUnsavedSegments)
 	share := total / max(len(c.active.list), 1)
-	return storage.SegmentsToRecover(r.log) > max(share, min(total, unsavedSegmentsPerLog))
+	return r.log.SegmentsToRecover() > max(share, min(total, unsavedSegmentsPerLog))
 }
 
 // catchUp waits for a checkpoint of a log that isBehind. Its only error is env.ErrCancelled: the log reports a failure
@@ -60,7 +60,7 @@ func (c *checkpointer) catchUp(t *env.Task, r *Replica) error {
 	if !c.isBehind(r) {
 		return nil
 	}
-	if err := storage.AwaitCheckpoint(t, r.log); errors.Is(err, env.ErrCancelled) {
+	if err := r.log.AwaitCheckpoint(t); errors.Is(err, env.ErrCancelled) {
 		return err
 	}
 	return nil

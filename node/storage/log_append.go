@@ -42,10 +42,6 @@ func (l *Log) AppendFollower(now env.Time, b record.Batch, out *env.Outbox) erro
 	return nil
 }
 
-// HasSegments reports whether the log has segments, even if all their records are deleted. Only a log without any
-// accepts a batch of its leader that begins before its end.
-func (l *Log) HasSegments() bool { return l.segments.Len() > 0 }
-
 // CheckAppendable returns why the log accepts no records now, or nil. While it returns an error,
 // the producer state may contain batches that are about to be truncated.
 func (l *Log) CheckAppendable() error { return l.jobs.checkAppendable() }

@@ -31,10 +31,10 @@ func (l *Log) HighWatermarkUnsaved() bool { return l.checkpoints.isHighWatermark
 // those of Checkpoint.
 func (l *Log) SaveHighWatermark(t *env.Task) error { return l.checkpoints.saveHighWatermark(t) }
 
-// AwaitCheckpoint is Log.Checkpoint for a caller that waits while the log is busy. It does nothing if all records are
+// AwaitCheckpoint is Checkpoint for a caller that waits while the log is busy. It does nothing if all records are
 // saved by then, or if the state of the log is incomplete.
-func AwaitCheckpoint(t *env.Task, l *Log) error { return l.checkpoints.runWhenPossible(t) }
+func (l *Log) AwaitCheckpoint(t *env.Task) error { return l.checkpoints.runWhenPossible(t) }
 
-// SegmentsToRecover returns how many segments of a log begin after its recovery point. A recovery would sync each of
+// SegmentsToRecover returns how many segments begin after the recovery point. A recovery would sync each of
 // them, and write its indexes.
-func SegmentsToRecover(l *Log) int { return l.segments.SegmentsToRecover() }
+func (l *Log) SegmentsToRecover() int { return l.segments.SegmentsToRecover() }

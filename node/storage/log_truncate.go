@@ -84,19 +84,26 @@ func (l *Log) startTruncation(
 
 // truncate removes the records at or after an offset that is not below the start.
 func (l *Log) truncate(t *env.Task, to int64) error {
+	truncateAll := func(start int64) error { // the producers of the deleted records stay
+		known, err := l.state.producersAtStart(t, start)
+		if err != nil {
+			return err
+		}
+		return l.restartAt(t, start, known)
+	}
 	s := l.segments.Before(to)
 	switch {
 	case to >= l.offsets.end:
 		return nil // a full disk has truncated it further
 	case s == nil:
-		return l.truncateAll(t, to)
+		return truncateAll(to)
 	}
 	end, err := s.BatchStart(t, to)
 	switch {
 	case err != nil:
 		return err
 	case end < l.segments.Start || end == l.segments.First().Base: // the offset lies inside the first batch
-		return l.truncateAll(t, l.segments.Start)
+		return truncateAll(l.segments.Start)
 	}
 	probe.When(s != l.segments.Active(), "storage: a truncation removes whole segments")
 	if err := l.segments.InvalidateSummaries(t, s.Base); err != nil {
@@ -116,15 +123,6 @@ func (l *Log) truncate(t *env.Task, to int64) error {
 		return err
 	}
 	return l.jobs.stopOnError(t, l.dropTruncatedDamage(t))
-}
-
-// truncateAll removes all records, and keeps the producers of those that were deleted before start.
-func (l *Log) truncateAll(t *env.Task, start int64) error {
-	known, err := l.state.producersAtStart(t, start)
-	if err != nil {
-		return err
-	}
-	return l.restartAt(t, start, known)
 }
 
 // dropTruncatedDamage removes the ranges from the segment.DamageFile whose offsets other records are going to have.
