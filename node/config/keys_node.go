@@ -42,7 +42,7 @@ var nodeKeys = []Key{
 		"How long deleted files of the metadata log are kept; for tests.",
 	},
 	{
-		"internal.metadata.log.segment.bytes", integer, nil, nil, Unlisted,
+		"internal.metadata.log.segment.bytes", integer, nil, nil, Supported | Unlisted,
 		"Size of a segment of the metadata log; for tests.",
 	},
 	{

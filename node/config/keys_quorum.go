@@ -70,7 +70,7 @@ var quorumKeys = []Key{
 		"Time after which a snapshot is made; 0 for never.",
 	},
 	{
-		"metadata.log.segment.bytes", integer, new("1073741824"), atLeast(8388608), 0,
+		"metadata.log.segment.bytes", integer, new("1073741824"), atLeast(8388608), Supported,
 		"Size at which a segment of the metadata log ends.",
 	},
 	{"metadata.log.segment.ms", long, new("604800000"), nil, 0, "Age at which a segment of the metadata log ends."},

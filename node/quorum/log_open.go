@@ -21,6 +21,7 @@ const readChunkBytes = 1 << 20
 func newMetadataLog(o Options) *metadataLog {
 	l := &metadataLog{dir: o.Dir, config: storage.DefaultConfig(), history: cmp.Or(o.History, &History{})}
 	l.config.RetentionMs, l.config.RetentionBytes, l.config.SegmentMs = -1, -1, math.MaxInt64
+	l.config.SegmentBytes = cmp.Or(o.SegmentBytes, l.config.SegmentBytes)
 	return l
 }
 

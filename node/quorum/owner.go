@@ -68,6 +68,9 @@ type Options struct {
 	Rand      *rand.Rand
 
 	CheckRecord RecordCheck // for records of other nodes, before they are stored; may be nil
+
+	// SegmentBytes is the size at which a segment ends; 0: 1 GiB. A snapshot frees only whole segments.
+	SegmentBytes int64
 }
 
 // Errors of a Quorum.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"odradek/node/config"
 	"odradek/node/env"
 	"odradek/node/local"
 	"odradek/node/logdir"
@@ -40,7 +41,16 @@ func (r *role) options() quorum.Options {
 		Dir: r.replica.path(), ClusterID: r.node.Image.ClusterID,
 		Self: r.replica.self(), Voters: r.replica.configuredVoters(), History: &r.history.known,
 		Owner: r.owner, Tasks: &r.node.Tasks, Rand: r.node.Rand, CheckRecord: recordCheck(r.node.Config),
+		SegmentBytes: segmentBytes(r.node.Config),
 	}
+}
+
+// segmentBytes returns metadata.log.segment.bytes, unless a test has set a size that this does not allow.
+func segmentBytes(c *config.Broker) int64 {
+	if size, _ := c.OptionalInt(config.InternalMetadataLogSegmentBytes); size > 0 {
+		return size
+	}
+	return c.Int(config.MetadataLogSegmentBytes)
 }
 
 // startsAsVoter reports whether this node starts as a voter. In a dynamic quorum it must already
