@@ -294,11 +294,15 @@ func (ss *Sessions) charge(s *session, slots int64) {
 	s.slots = slots
 }
 
-// chargePartitions charges for the partitions that a session has used, or closes the session.
+// chargePartitions charges for the partitions that a session has used, or closes the session. Before it takes a further
+// slot, it removes the partitions of deleted topics: they have no leaders that could know the holder.
 func (ss *Sessions) chargePartitions(s *session) {
+	if limit.SessionSlots(len(s.used)) > s.slots {
+		maps.DeleteFunc(s.used, func(key meta.PartitionKey, _ bool) bool { return ss.Image.Partition(key) == nil })
+	}
 	switch slots := limit.SessionSlots(len(s.used)); {
 	case s.isClosed || slots == s.slots:
-	case ss.mayTake(s.client, slots-s.slots):
+	case slots < s.slots || ss.mayTake(s.client, slots-s.slots):
 		ss.charge(s, slots)
 	default:
 		ss.close(s)
