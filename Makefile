@@ -170,6 +170,14 @@ crash: build
 crash-sample: build
 	$(GO) run ./interop/crash -skip-without-fuse -mixtures 1 -again 0 run first-start journal roll offsets format
 
+# Runs torture for SOAK on one cluster, plots what its nodes use in bin/soak/soak.svg, and fails if that does not level
+# off: docs/internals/soak.md. Needs Linux. ARGS: more flags, such as "-rate 10".
+SOAK ?= 2h
+.PHONY: soak
+soak: build
+	rm -rf bin/soak
+	$(GO) run ./torture/soak -for $(SOAK) $(ARGS) run
+
 # Attacks clusters with generated requests for ATTACK: simulated ones, then real processes, of which it
 # prints the most expensive requests. Then the same for the second act: a tenant that stores its worst
 # data and leaves. ACTS=2 runs only that. ARGS: more flags, such as "-seed 100 -role tenant".

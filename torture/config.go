@@ -23,6 +23,7 @@ type Config struct {
 	Partitions        int32             // of each topic; 0: 3
 	ReplicationFactor int16             // 0: 3, or the number of brokers if that is less
 	TopicConfigs      map[string]string // of each topic
+	TieringConfigs    map[string]string // of each topic but the compacted one, which cannot be tiered
 	LogTopic          string            // an empty topic for the workload log, which is neither created nor deleted
 	KeepTopics        bool              // delete no topic or group at the end
 

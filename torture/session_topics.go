@@ -187,7 +187,11 @@ func (s *Session) createTopic(ctx context.Context, topic, policy string, default
 		return context.Cause(ctx)
 	}
 	configs := map[string]*string{"cleanup.policy": &policy}
-	for _, from := range []map[string]string{defaults, s.config.TopicConfigs} {
+	sources := []map[string]string{defaults, s.config.TopicConfigs}
+	if policy == "delete" {
+		sources = append(sources, s.config.TieringConfigs)
+	}
+	for _, from := range sources {
 		for key, value := range from {
 			configs[key] = &value
 		}

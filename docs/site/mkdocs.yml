@@ -62,6 +62,7 @@ nav:
       - Design: docs/internals/design.md
       - Transactions: docs/internals/transactions.md
       - Testing: docs/internals/testing.md
+      - Soak: docs/internals/soak.md
       - Crash states: docs/internals/crash_states.md
       - Performance goals: docs/internals/goals.md
       - Checkers of histories: checker/README.md

@@ -24,6 +24,7 @@ type Setup struct {
 	Properties map[string]string // in addition to those that form the cluster
 	Listener   string            // further listeners of a single node, NAME://host:port,...; "": none
 	Debug      bool              // serve profiles and runtime metrics at Node.Debug
+	Monitoring []string          // odradek.http.address of each node; nil: none
 
 	// client addresses of all nodes, then controller addresses, then debug addresses; nil for loopback
 	Addrs   []string
@@ -126,6 +127,9 @@ func (s Setup) newNode(i int, addrs, advertised []string) (*Node, error) {
 	}
 	if s.Listener != "" {
 		properties = append(properties, "listeners="+id.listeners()+","+s.Listener)
+	}
+	if s.Monitoring != nil {
+		properties = append(properties, "odradek.http.address="+s.Monitoring[i])
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.Properties)) {
 		properties = append(properties, key+"="+s.Properties[key])
