@@ -26,11 +26,9 @@ type logEndReporter struct {
 func (r *logEndReporter) request() {
 	if image := r.node.Image; r.version != image.Version() {
 		r.version, r.keys = image.Version(), nil
-		for t := range image.Topics() {
-			for i := range t.Partitions {
-				if p := &t.Partitions[i]; p.Leader == meta.NoLeader && isIneligible(p, r.node.ID()) {
-					r.keys = append(r.keys, meta.PartitionKey{Topic: t.ID, Index: p.Index})
-				}
+		for t, p := range meta.LeaderlessPartitions(image) {
+			if isIneligible(p, r.node.ID()) {
+				r.keys = append(r.keys, meta.PartitionKey{Topic: t.ID, Index: p.Index})
 			}
 		}
 	}

@@ -26,6 +26,7 @@ type Image struct {
 	topicNames     topicNameIndex
 	collidingNames map[string][]string         // topic names with '.' or '_', by collisionKey
 	partitions     int                         // number of all partitions
+	leaderless     int                         // number of those without a leader
 	credentials    map[string][]env.Credential // of SCRAM, by user
 	brokers        map[int32]*Broker
 	brokerIDs      []int32 // ascending
@@ -134,6 +135,23 @@ func (im *Image) TopicCount() int { return len(im.topics) }
 
 // PartitionCount returns the number of partitions of all topics.
 func (im *Image) PartitionCount() int { return im.partitions }
+
+// LeaderlessPartitions iterates over the partitions without a leader, by the names of their topics. It costs nothing if
+// there are none.
+func LeaderlessPartitions(im *Image) iter.Seq2[*Topic, *Partition] {
+	return func(yield func(*Topic, *Partition) bool) {
+		if im.leaderless == 0 {
+			return
+		}
+		for t := range im.Topics() {
+			for i := range t.Partitions {
+				if p := &t.Partitions[i]; p.Leader == NoLeader && !yield(t, p) {
+					return
+				}
+			}
+		}
+	}
+}
 
 // Topics iterates over all topics by name.
 func (im *Image) Topics() iter.Seq[*Topic] { return im.TopicsFrom("") }

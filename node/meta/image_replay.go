@@ -106,6 +106,9 @@ func (im *Image) removeTopic(r *RemoveTopicRecord) error {
 	delete(im.byName, t.Name)
 	delete(im.configs, resource{ResourceTopic, t.Name})
 	im.partitions -= len(t.Partitions)
+	for i := range t.Partitions {
+		im.leaderless -= t.Partitions[i].leaderlessCount()
+	}
 	im.topicNames.remove()
 	im.topicNames.compact(func(name string) bool { return im.byName[name] != nil })
 	if key, ok := collisionKey(t.Name); ok {
@@ -161,8 +164,10 @@ func (im *Image) putPartition(r *PartitionRecord) error {
 	}
 	setIfPresent(&p.ELR, r.ELR)
 	setIfPresent(&p.LastKnownELR, r.LastKnownELR)
+	im.leaderless += p.leaderlessCount()
 	at, found := t.find(p.Index)
 	if found {
+		im.leaderless -= t.Partitions[at].leaderlessCount()
 		t.Partitions[at] = p
 		return nil
 	}
@@ -181,8 +186,18 @@ func (im *Image) changePartition(r *PartitionChangeRecord) error {
 	if p == nil {
 		return fmt.Errorf("%w: topic %q has no partition %d", ErrReplay, t.Name, r.PartitionID)
 	}
+	im.leaderless -= p.leaderlessCount()
 	p.merge(r)
+	im.leaderless += p.leaderlessCount()
 	return nil
+}
+
+// leaderlessCount returns 1 for a partition without a leader, and otherwise 0.
+func (p *Partition) leaderlessCount() int {
+	if p.Leader == NoLeader {
+		return 1
+	}
+	return 0
 }
 
 // With returns a copy of the partition with a change applied.

@@ -115,15 +115,13 @@ func (c *Controller) AwaitsLogEnds(req *kmsg.ElectLeadersRequest) bool {
 // PartitionsWithoutEligibleReplica returns how many partitions need an unclean election, and the name
 // of the first one.
 func (im *Image) PartitionsWithoutEligibleReplica() (count int, first string) {
-	for t := range im.Topics() {
-		for i := range t.Partitions {
-			if !t.Partitions[i].HasNoEligibleReplica() {
-				continue
-			}
-			count++
-			if count == 1 {
-				first = fmt.Sprintf("%s-%d", t.Name, t.Partitions[i].Index)
-			}
+	for t, p := range LeaderlessPartitions(im) {
+		if !p.HasNoEligibleReplica() {
+			continue
+		}
+		count++
+		if count == 1 {
+			first = fmt.Sprintf("%s-%d", t.Name, p.Index)
 		}
 	}
 	return count, first

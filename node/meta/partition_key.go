@@ -1,8 +1,8 @@
 package meta
 
 import (
+	"bytes"
 	"cmp"
-	"slices"
 
 	"odradek/node/env"
 )
@@ -30,5 +30,5 @@ func (k PartitionKey) Shard(shards int) int { return 1 + int(k.Hash()%uint64(sha
 
 // Compare orders keys by topic id and index.
 func (k PartitionKey) Compare(o PartitionKey) int {
-	return cmp.Or(slices.Compare(k.Topic[:], o.Topic[:]), cmp.Compare(k.Index, o.Index))
+	return cmp.Or(bytes.Compare(k.Topic[:], o.Topic[:]), cmp.Compare(k.Index, o.Index))
 }
