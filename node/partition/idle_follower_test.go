@@ -75,12 +75,15 @@ func TestAFollowerOutsideTheISRIsNotifiedPeriodically(t *testing.T) {
 	l.apply(func(s *partition.State) { s.ISR = []int32{1} })
 	l.followerFetch(2, 2)
 	l.wantProposals(0)
-	if !l.p.Leader().HasNothingNewFor(x) || l.p.IsIdle() {
-		t.Fatal("a leader whose follower may join does not rest, its follower does")
+	if !l.p.Leader().HasNothingNewFor(x) || !l.p.IsIdle() {
+		t.Fatal("a fenced follower keeps its leader or its fetch active")
 	}
 	w := &watcher{}
 	l.p.WatchWritten(w)
 	l.brokers[2] = broker{epoch: 20}
+	if l.p.IsIdle() {
+		t.Fatal("the leader is idle although its follower may join")
+	}
 	l.now.Mono += time.Second
 	l.p.Leader().Tick(l.now)
 	if w.calls != 1 {
@@ -88,6 +91,33 @@ func TestAFollowerOutsideTheISRIsNotifiedPeriodically(t *testing.T) {
 	}
 	l.followerFetch(2, 2)
 	l.wantProposals(1, 1, 2)
+	if !l.p.IsIdle() {
+		t.Fatal("the leader is not idle while it waits for the controller")
+	}
+}
+
+// resultWaiter counts the ends of a wait.
+type resultWaiter struct{ calls int }
+
+func (w *resultWaiter) Done(error) { w.calls++ }
+
+// The fence of a follower outside of the ISR changes no partition, so only a tick notices it.
+func TestALeaderIsNotIdleWhileADeletionWaitsForAFollowerThatHasNotFetched(t *testing.T) {
+	l := newLeader(t, 1, 2, 3)
+	l.apply(func(s *partition.State) { s.Replicas, s.ISR = []int32{1, 2}, []int32{1} })
+	if !l.p.IsIdle() {
+		t.Fatal("a follower that has not fetched keeps its leader active")
+	}
+	w := &resultWaiter{}
+	l.p.Leader().AwaitLogStart(0, w)
+	if l.p.IsIdle() || w.calls != 0 {
+		t.Fatalf("idle: %t, the wait has ended %d times", l.p.IsIdle(), w.calls)
+	}
+	l.brokers[2] = broker{epoch: 20, fenced: true}
+	l.p.Leader().Tick(l.now)
+	if !l.p.IsIdle() || w.calls != 1 {
+		t.Fatalf("after the fence, idle: %t, the wait has ended %d times", l.p.IsIdle(), w.calls)
+	}
 }
 
 // While the log was closed, an older copy of its files was restored: it may have records that

@@ -187,12 +187,17 @@ func (l *Leader) holdsHighWatermark(now env.Time, f *progress) bool {
 	return mayJoin && (l.local.state.HasNoDisk == nil || !l.local.state.HasNoDisk(f.id))
 }
 
-// isIdle reports whether Tick has nothing to do: no follower lags or could join.
+// isIdle reports whether Tick has nothing to do: no member of the maximal ISR lags, no other follower could join or
+// delays a deletion, and no proposal has to be sent again.
 func (l *Leader) isIdle() bool {
-	lags := func(f *progress) bool {
-		return f.durableEnd < l.local.log.Written() || !slices.Contains(l.local.state.ISR, f.id)
+	needsTick := func(f *progress) bool {
+		if slices.Contains(l.local.state.ISR, f.id) || l.pending.isJoining(f.id) {
+			return f.durableEnd < l.local.log.Written()
+		}
+		_, isActive := l.local.state.BrokerStatus(f.id)
+		return l.isEligible(f) || (isActive && !l.startWaiters.isEmpty())
 	}
-	return l.pending == nil && !slices.ContainsFunc(l.followers, lags)
+	return (l.pending == nil || l.pending.inFlight) && !slices.ContainsFunc(l.followers, needsTick)
 }
 
 // Tick is called several times within replica.lag.time.max.ms. A leader removes followers that lag

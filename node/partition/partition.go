@@ -132,7 +132,8 @@ func (p *Partition) LogRepaired(now env.Time) {
 }
 
 // IsIdle reports whether the replica needs no calls of Leader.Tick and Follower.FollowLeaderStart until something
-// else happens: no follower lags or could join, and there is nothing to delete.
+// else happens: no follower lags or could join, and there is nothing to delete. That can also be a follower's fetch,
+// the response to a proposal, Leader.AwaitLogStart, or a broker that comes into service.
 func (p *Partition) IsIdle() bool {
 	if p.Leads() {
 		return p.leader.isIdle()

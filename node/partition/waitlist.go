@@ -27,6 +27,8 @@ func (l *waitlist) add(last int64, w Waiter) {
 	l.list = slices.Insert(l.list, i, waitEntry{last, w})
 }
 
+func (l *waitlist) isEmpty() bool { return l.head == len(l.list) }
+
 // complete calls the waiters whose last offset is below end with result.
 func (l *waitlist) complete(end int64, result error) {
 	for l.head < len(l.list) && l.list[l.head].last < end {

@@ -6,9 +6,10 @@ import (
 )
 
 // activeReplicas are the replicas that periodic work has to look at. Most replicas of a large node
-// are idle and cost it nothing:
+// are idle and cost it nothing, also while another broker is down:
 //
-//	written to, opened, new metadata -> active -- all on disk, no follower lags --> idle
+//	written to, opened, new metadata, -> active -- all on disk, no follower lags --> idle
+//	a follower could join the ISR                  or could join
 type activeReplicas struct {
 	list   []*Replica // in the order of their keys if sorted
 	sorted bool
@@ -19,6 +20,13 @@ func (a *activeReplicas) add(r *Replica) {
 	if !r.jobs.has(jobPeriodic) {
 		r.jobs.add(jobPeriodic)
 		a.list, a.sorted = append(a.list, r), false
+	}
+}
+
+// addIfNeeded includes an idle leader that needs its ticks again, for instance because a follower could join the ISR.
+func (a *activeReplicas) addIfNeeded(r *Replica) {
+	if !r.jobs.has(jobPeriodic) && r.hasLogBounds() && r.Leads() && !r.partition.IsIdle() {
+		a.add(r)
 	}
 }
 
@@ -60,5 +68,11 @@ func (r *Replica) isIdle() bool {
 	if !isDurable || len(l.DamagedRanges()) > 0 || r.files.isManifestOutdated(p, l) {
 		return false
 	}
-	return isAlone || (p.IsIdle() && !l.HighWatermarkUnsaved())
+	return isAlone || p.IsIdle()
+}
+
+// lacksFollowers reports whether a replica is the leader, and another one is not in the ISR.
+func lacksFollowers(r *Replica) bool {
+	state := r.partition.State()
+	return len(state.ISR) < len(state.Replicas) && state.Leader == r.s.shard.nodeID()
 }

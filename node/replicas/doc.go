@@ -26,6 +26,7 @@
 //	isrChanges       sends proposed ISRs        writeGroup      notifies followers together
 //	refusedBatches   keeps retries in order     sizeChecker     checks what a start has skipped
 //	mover            changes log directories    tiering         uses the object store
+//	highWatermarks   saves them to the disk
 //	prefixLimits     limits the bytes of topic prefixes
 //	obstacleLog      logs why replicas stay out of the ISR (obstacles.go)
 //

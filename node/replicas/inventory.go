@@ -7,7 +7,7 @@ import (
 )
 
 // lastingJobs are the jobs that a healthy replica may have for a long time.
-const lastingJobs = jobPeriodic | jobIdleCheck | jobVerify
+const lastingJobs = jobPeriodic | jobIdleCheck | jobVerify | jobSaveHighWatermark
 
 // TakeInventory counts the sums of the replicas again, and reports their unfinished work. It adds their producers to
 // a usage.

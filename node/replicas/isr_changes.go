@@ -73,6 +73,7 @@ func (a *isrChanges) send() {
 				x.replica.errors.proposal, x.replica.errors.proposalEpoch = errs[i], x.proposal.PartitionEpoch
 				x.replica.s.replicas.changes.add(x.replica)
 				x.replica.partition.Leader().HandleProposalResponse(a.shard.Now, x.proposal, errs[i])
+				x.replica.s.active.addIfNeeded(x.replica)
 			}
 		})
 	}

@@ -1,7 +1,7 @@
 package replicas
 
 // jobs is the set of background jobs that are queued or running for a replica. Each runs at most once at a time.
-type jobs uint16
+type jobs uint32
 
 const (
 	jobSync      jobs = 1 << iota // it is in Set.unsynced
@@ -23,6 +23,8 @@ const (
 	jobRepair // a damaged range is being repaired
 
 	jobTiering // a tieringJob is queued or running
+
+	jobSaveHighWatermark // it is in highWatermarks
 )
 
 // has reports whether the set has at least one of some jobs.

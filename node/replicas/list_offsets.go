@@ -271,6 +271,7 @@ func (q DeleteRecordsRequest) Serve(s *Set, _ int, reply func([]DeleteResult)) {
 				}
 				s.Timers.Set(w, s.Now.Mono+timeout)
 				r.partition.Leader().AwaitLogStart(before, w)
+				s.active.addIfNeeded(r)
 			})
 		})
 }

@@ -3,6 +3,7 @@ package replicas
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"strconv"
 
 	"odradek/node/config"
@@ -36,6 +37,9 @@ func (s *Set) Replay(first int64, records []meta.Record, done func()) {
 	}
 	if !known && s.shard.isRegistered() {
 		s.applyTopics("")
+	}
+	if slices.ContainsFunc(records, unfencesBroker) {
+		s.wakeLeaders()
 	}
 }
 
@@ -133,6 +137,25 @@ func (s *Set) apply(r meta.Record, deletions *deletions) {
 		s.forTopicsOf(r, s.applyTopic)
 	case *meta.ClearELRRecord:
 		s.applyTopics(r.TopicName) // their partition epochs have changed
+	}
+}
+
+// unfencesBroker reports whether a record brings a broker into service.
+func unfencesBroker(r meta.Record) bool {
+	switch r := r.(type) {
+	case *meta.RegisterBrokerRecord:
+		return !r.Fenced
+	case *meta.BrokerRegistrationChangeRecord:
+		return r.Fenced < 0
+	}
+	return false
+}
+
+// wakeLeaders is called when a broker has come into service. Its replicas may have fetched before, and fetch again only
+// when a tick of their leaders notifies them.
+func (s *Set) wakeLeaders() {
+	for _, r := range s.All() {
+		s.active.addIfNeeded(r)
 	}
 }
 

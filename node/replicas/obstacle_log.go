@@ -13,6 +13,7 @@ import (
 type obstacleLog struct {
 	nextRound time.Duration
 	rounds    map[obstacleKind]int // in which each has been found, without a gap
+	hasIdle   bool                 // an idle leader may have a follower outside of its ISR
 }
 
 type obstacleKind struct {
@@ -23,13 +24,33 @@ type obstacleKind struct {
 // obstaclePeriod is the time between two rounds. An obstacle lasts if it is found in two of them.
 const obstaclePeriod = 10 * time.Second
 
-// check runs a round if one is due. A leader is active while a follower is outside of its ISR.
-func (x *obstacleLog) check(s *shard, active *activeReplicas) {
+// noteIdle is called when a replica becomes idle.
+func (x *obstacleLog) noteIdle(r *Replica) { x.hasIdle = x.hasIdle || lacksFollowers(r) }
+
+// candidates returns the replicas that may know an obstacle. It looks at idle ones only if it has to.
+func (x *obstacleLog) candidates(active *activeReplicas, replicas *replicaTable) (found []*Replica) {
+	if !x.hasIdle {
+		return active.all()
+	}
+	x.hasIdle = false
+	for _, r := range replicas.all() {
+		switch {
+		case r.jobs.has(jobPeriodic):
+			found = append(found, r)
+		case lacksFollowers(r):
+			found, x.hasIdle = append(found, r), true
+		}
+	}
+	return found
+}
+
+// check runs a round if one is due.
+func (x *obstacleLog) check(s *shard, active *activeReplicas, replicas *replicaTable) {
 	if s.Now.Mono < x.nextRound || s.stopping {
 		return
 	}
 	x.nextRound = s.Now.Mono + obstaclePeriod
-	found, counts := listObstacles(active.all()), map[obstacleKind]int{}
+	found, counts := listObstacles(x.candidates(active, replicas)), map[obstacleKind]int{}
 	for _, o := range found {
 		counts[obstacleKind{o.Broker, o.Cause}]++
 	}

@@ -38,7 +38,7 @@ func TestAnObstacleIsLoggedOnceIfItLasts(t *testing.T) {
 		s.active.add(r)
 	}
 	for round, want := range []int{0, 1, 0, 0} {
-		s.obstacles.check(s.shard, &s.active)
+		s.obstacles.check(s.shard, &s.active, &s.replicas)
 		s.Now.Mono += obstaclePeriod
 		var lines []string
 		for _, effect := range s.Out.Take() {

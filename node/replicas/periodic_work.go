@@ -10,10 +10,9 @@ import (
 )
 
 const (
-	tickPeriod             = 500 * time.Millisecond // how often leaders check for followers that lag
-	checkpointPeriod       = time.Second
-	flushPeriod            = time.Second
-	highWatermarksPerRound = 100 // saved in one round, per shard
+	tickPeriod       = 500 * time.Millisecond // how often leaders check for followers that lag
+	checkpointPeriod = time.Second
+	flushPeriod      = time.Second
 )
 
 // manifestPeriod is how often the manifest is updated with the offsets of logs that have grown. If
@@ -38,7 +37,7 @@ func (s *Set) startPeriodicWork() {
 	s.Every(cmp.Or(s.Out.Knobs.ManifestPeriod, manifestPeriod), s.updateManifests)
 	s.Every(tickPeriod, s.tickPartitions)
 	high := s.shard.staticConfig.Duration(config.ReplicaHighWatermarkCheckpointIntervalMs)
-	s.Every(max(high, time.Millisecond), s.saveHighWatermarks)
+	s.Every(max(high, time.Millisecond), s.highWatermarks.save)
 	s.scrubber.nextRound = min(s.scrubber.interval(), cmp.Or(s.Out.Knobs.FirstScrubDelay, firstScrubDelay))
 	s.Every(cmp.Or(s.Out.Knobs.ScrubPeriod, scrubPeriod), s.scrubber.scrub)
 	s.Every(cmp.Or(s.Out.Knobs.RepairPeriod, repairPeriod), s.repairer.repair)
@@ -65,15 +64,18 @@ func (s *Set) tickPartitions() {
 	for r := range s.active.openLogs() {
 		r.partition.Follower().FollowLeaderStart(s.Now, s.Out)
 	}
-	s.obstacles.check(s.shard, &s.active)
+	s.obstacles.check(s.shard, &s.active, &s.replicas)
 	s.loader.logProgress()
 	hasRemoved := false
 	s.active.removeIdle(func(r *Replica) {
 		s.checkpointer.count(r)
+		s.highWatermarks.add(r)
+		s.obstacles.noteIdle(r)
 		s.idleLogs.add(r)
 		hasRemoved = hasRemoved || r.state.isRemoved()
 	})
 	if hasRemoved {
+		s.highWatermarks.dropRemoved()
 		s.idleLogs.dropRemoved()
 	}
 }
@@ -140,17 +142,5 @@ func (s *Set) expireProducers() {
 	}
 	for _, r := range s.All() {
 		s.countProducers(r)
-	}
-}
-
-// saveHighWatermarks saves high watermarks that have changed. After a restart a leader then knows
-// which records are committed without waiting for its followers.
-func (s *Set) saveHighWatermarks() {
-	left := cmp.Or(s.Out.Knobs.SavedHighWatermarks, highWatermarksPerRound)
-	for r := range s.active.openLogs() {
-		if len(r.partition.State().Replicas) > 1 && r.log.HighWatermarkUnsaved() && left > 0 {
-			left--
-			s.Start(r.log.SaveHighWatermark, func(error) {}) // LogFailed handles errors; the next round comes
-		}
 	}
 }

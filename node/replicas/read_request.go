@@ -251,6 +251,7 @@ func (j *readJob) readPartition(p *ReadPart, r *Replica, err error, res *ReadRes
 func (j *readJob) readFollower(p *ReadPart, r *Replica, res *ReadResult, finish func()) {
 	r.s.replicas.changes.add(r)
 	v, err := r.partition.Leader().HandleFetch(j.s.Now, p.followerFetch(&j.request.Reader))
+	j.s.active.addIfNeeded(r)
 	res.Code = ErrorCode(err)
 	res.HighWatermark, res.LastStable, res.LogStart = v.HighWatermark, v.LastStable, v.LogStart
 	if v.Stuck {

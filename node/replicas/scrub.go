@@ -42,7 +42,9 @@ func (c *scrubber) scrub() {
 		return
 	}
 	if len(c.queue) == 0 && c.shard.Now.Mono >= c.nextRound {
-		c.queue, c.nextRound = slices.Clone(c.replicas.all()), c.shard.Now.Mono+c.interval()
+		hasNoRecords := func(r *Replica) bool { return r.isClosed() && r.partition.Log().End() == 0 }
+		c.queue = slices.DeleteFunc(slices.Clone(c.replicas.all()), hasNoRecords)
+		c.nextRound = c.shard.Now.Mono + c.interval()
 	}
 	if len(c.queue) == 0 {
 		return

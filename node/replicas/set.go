@@ -62,16 +62,17 @@ type Set struct {
 	obstacles  obstacleLog
 
 	// Periodic work.
-	active       activeReplicas
-	idleLogs     idleLogs
-	checkpointer checkpointer
-	scrubber     scrubber
-	sizeChecker  sizeChecker
-	repairer     repairer
-	cleaner      cleaner
-	tiering      *tiering
-	slowDirs     []string // see SlowDirs
-	expiryCheck  int64    // time of the last expireProducers, in ms; 0: there was none
+	active         activeReplicas
+	idleLogs       idleLogs
+	checkpointer   checkpointer
+	highWatermarks highWatermarks
+	scrubber       scrubber
+	sizeChecker    sizeChecker
+	repairer       repairer
+	cleaner        cleaner
+	tiering        *tiering
+	slowDirs       []string // see SlowDirs
+	expiryCheck    int64    // time of the last expireProducers, in ms; 0: there was none
 }
 
 // Owner is the shard that a Set belongs to.
@@ -117,6 +118,7 @@ func New(m *machine.Machine, node *config.Broker, owner Owner, image *meta.Image
 	s.mover.throttle = throttle{shard: sh, key: config.ReplicaAlterLogDirsIOMaxBytesPerSecond}
 	s.fetchers = newFetchers(sh, &s.loader)
 	s.checkpointer = checkpointer{shard: sh, replicas: &s.replicas, active: &s.active}
+	s.highWatermarks = highWatermarks{shard: sh, active: &s.active}
 	s.prefixLimits = prefixLimits{shard: sh, replicas: &s.replicas, byPrefix: map[string]*prefixUsage{}}
 	s.sizeChecker = sizeChecker{shard: sh}
 	s.scrubber = scrubber{shard: sh, replicas: &s.replicas, loader: &s.loader}
