@@ -158,11 +158,13 @@ func (c *Controller) suspectVoters() {
 	}
 }
 
-// expireSessions fences the brokers whose session has expired.
+// expireSessions fences the brokers whose session has expired by now. The decision may come much later, but must not
+// use that time: the heartbeats that arrive meanwhile wait behind it in the queue.
 func (c *Controller) expireSessions() {
-	if at, ok := c.decisions.NextExpiry(); ok && at <= c.node.Now.Mono {
+	now := c.node.Now.Mono
+	if at, ok := c.decisions.NextExpiry(); ok && at <= now {
 		const cause = "no heartbeat within broker.session.timeout.ms, or soon after a connection was lost"
-		c.queue.proposeInternal(cause, func() []meta.Record { return c.decisions.Expire(c.node.Now.Mono) })
+		c.queue.proposeInternal(cause, func() []meta.Record { return c.decisions.Expire(now) })
 	}
 }
 
