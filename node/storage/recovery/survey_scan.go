@@ -83,21 +83,46 @@ func (s *survey) epochOrder() ([]finding, error) {
 		return nil, nil
 	}
 	s.wrongEpochs = map[int64]bool{}
+	var descents []epochDescent
 	before := s.Epochs.Latest()
 	epoch, position := int32(epochs.None), int64(-1) // of the batch whose successor is read next
 	err := s.scan.segment.EachHeader(s.t, s.scan.position, s.scan.fileSize, func(b record.Batch, at int64) bool {
 		next := b.PartitionLeaderEpoch()
 		switch {
 		case position < 0:
-		case epoch < before || (epoch > next && next >= before):
+		case epoch < before:
 			s.wrongEpochs[position] = true
+		case epoch > next && next >= before:
+			descents = append(descents, epochDescent{position, at})
 		default:
 			before = epoch
 		}
 		epoch, position = next, at
 		return true
 	})
-	return nil, ignoreCorrupt(err)
+	if err := ignoreCorrupt(err); err != nil {
+		return nil, err
+	}
+	return nil, s.confirmDescents(descents)
+}
+
+// epochDescent is the positions of a batch and of its successor, which has a lower leader epoch.
+type epochDescent struct{ batch, successor int64 }
+
+// confirmDescents takes the epoch of a batch for wrong if its successor is intact. The header of a write that a power
+// cut has torn can have any epoch, and says nothing about the synced batch before it.
+func (s *survey) confirmDescents(descents []epochDescent) error {
+	x := s.scan.segment
+	for _, d := range descents {
+		_, err := x.EachBatch(s.t, d.successor, s.scan.fileSize, func(b record.Batch, _ int64) (bool, error) {
+			s.wrongEpochs[d.batch] = record.Check(b) == nil
+			return false, nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // batches passes a finding about each further batch of the scanned segment to visit, until one is not kept.
