@@ -282,6 +282,14 @@ bench-full: build
 	$(GO) run ./bench -peer kafka,kafka-fsync -rounds 3 -length 20s -publish -keep 24h \
 		-compact 10000000 -queue 10000000 -tiered 2000 $(ARGS)
 
+# Writes docs/evaluate/size.json, its page and its plot: the costs of three nodes with many partitions,
+# connections and groups, and of 100 simulated brokers. Needs Linux, 8 GB of memory, 300,000 inodes and
+# a "ulimit -n" of 20,000. ARGS: more flags, such as "-systems kafka -empty 1000 -written 1000".
+.PHONY: bench-size
+bench-size: build
+	$(GO) run ./bench/size -empty 1000,10000,30000,100000 -written 1000,3000,10000 -connections 1000,10000 \
+		-groups 500,5000 -brokers 10,30,100 -metadata-limit -json docs/evaluate/size.json -page docs/evaluate/size.md $(ARGS)
+
 # Measures how long a producer is blocked when the partition's leader is killed, shut down or
 # suspended, in a cluster of three nodes. ARGS: more flags, such as "-rounds 5 -set
 # broker.session.timeout.ms=1000", or "-how hole" for dropped packets (needs root on Linux).

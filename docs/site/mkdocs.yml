@@ -27,6 +27,7 @@ nav:
       - Guarantees: docs/evaluate/guarantees.md
       - What is missing: docs/evaluate/missing.md
       - Performance: docs/evaluate/performance.md
+      - Size: docs/evaluate/size.md
       - Testing a real cluster: docs/evaluate/torture.md
   - Develop:
       - Clients: docs/develop/clients.md
