@@ -48,7 +48,7 @@ func (o *options) measureSegments(ctx context.Context, b *broker, add addFigure)
 			}
 			o.logProgress("%d of %s written", topic.end*segmentsPartitions, name)
 		}
-		// Checkpoints cannot keep up with hundreds of new segments a second, so this start has to recover many.
+		// The last checkpoints are not complete yet, so this start has to recover segments.
 		elapsed, err := topic.restart(ctx, o.isCold)
 		if err != nil {
 			return err

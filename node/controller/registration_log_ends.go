@@ -26,7 +26,7 @@ type logEndReporter struct {
 func (r *logEndReporter) request() {
 	if image := r.node.Image; r.version != image.Version() {
 		r.version, r.keys = image.Version(), nil
-		for t, p := range meta.LeaderlessPartitions(image) {
+		for t, p := range image.LeaderlessPartitions() {
 			if isIneligible(p, r.node.ID()) {
 				r.keys = append(r.keys, meta.PartitionKey{Topic: t.ID, Index: p.Index})
 			}

@@ -138,7 +138,7 @@ func (im *Image) PartitionCount() int { return im.partitions }
 
 // LeaderlessPartitions iterates over the partitions without a leader, by the names of their topics. It costs nothing if
 // there are none.
-func LeaderlessPartitions(im *Image) iter.Seq2[*Topic, *Partition] {
+func (im *Image) LeaderlessPartitions() iter.Seq2[*Topic, *Partition] {
 	return func(yield func(*Topic, *Partition) bool) {
 		if im.leaderless == 0 {
 			return

@@ -23,7 +23,7 @@ func TestAnImageCountsItsPartitionsWithoutALeader(t *testing.T) {
 	} {
 		im.MustReplay(int64(i), step.record)
 		listed := 0
-		for range LeaderlessPartitions(im) {
+		for range im.LeaderlessPartitions() {
 			listed++
 		}
 		if im.leaderless != step.want || listed != step.want {

@@ -79,7 +79,10 @@ func (im *Image) apply(r Record) error {
 	case *FeatureLevelRecord:
 		im.setFeature(r)
 	case *ProducerIdsRecord:
-		return im.setNextProducerID(r)
+		if r.NextProducerID <= im.nextProducerID {
+			return fmt.Errorf("%w: producer ids below %d were given away before", ErrReplay, r.NextProducerID)
+		}
+		im.nextProducerID = r.NextProducerID
 	}
 	return nil
 }

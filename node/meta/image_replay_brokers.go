@@ -89,11 +89,3 @@ func (im *Image) setFeature(r *FeatureLevelRecord) {
 		delete(im.features, r.Name)
 	}
 }
-
-func (im *Image) setNextProducerID(r *ProducerIdsRecord) error {
-	if r.NextProducerID <= im.nextProducerID {
-		return fmt.Errorf("%w: producer ids below %d were given away before", ErrReplay, r.NextProducerID)
-	}
-	im.nextProducerID = r.NextProducerID
-	return nil
-}

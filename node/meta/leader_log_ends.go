@@ -115,7 +115,7 @@ func (c *Controller) AwaitsLogEnds(req *kmsg.ElectLeadersRequest) bool {
 // PartitionsWithoutEligibleReplica returns how many partitions need an unclean election, and the name
 // of the first one.
 func (im *Image) PartitionsWithoutEligibleReplica() (count int, first string) {
-	for t, p := range LeaderlessPartitions(im) {
+	for t, p := range im.LeaderlessPartitions() {
 		if !p.HasNoEligibleReplica() {
 			continue
 		}
