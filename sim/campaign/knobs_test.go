@@ -105,6 +105,7 @@ var undrawnSettings = map[string]string{
 	`^log\.(local.retention|remote.copy.lag)`:                   "the same",
 	`\.(hours|minutes)$|expir|regex.refresh`:                    "long runs reach the defaults",
 	`^(offsets.topic|transaction.state.log|share.*)\.segment`:   "at least 1 MiB; log.roll.ms ends these segments",
+	`^metadata.log.segment.bytes$`:                              "at least 8 MiB; runs set its internal variant",
 	`window.size.seconds$|fetch.min.bytes$`:                     "the default is the smallest value",
 	`^group.share.initialize.retry`:                             "it applies only after errors that no fault causes",
 	`^odradek\.limit\.`:                                         "the second act of the hostile client reaches them",

@@ -113,6 +113,9 @@ func (k Params) Settings(node int) []config.Setting {
 	if k.SnapshotBytes > 0 {
 		all = append(all, Number("metadata.log.max.record.bytes.between.snapshots", k.SnapshotBytes))
 	}
+	if k.SnapshotBytes >= smallSegmentsFrom { // the log has several segments between two snapshots
+		all = append(all, Number("internal.metadata.log.segment.bytes", k.SnapshotBytes/2))
+	}
 	if k.Brokers > 1 {
 		all = append(all, k.replicationSettings()...)
 	}
@@ -196,3 +199,6 @@ func Load(settings, overrides []config.Setting) *config.Broker {
 	c.HasTestLevel = c.Int(config.OdradekInitialVersion) >= 0
 	return c
 }
+
+// smallSegmentsFrom is the least SnapshotBytes with which the metadata log gets small segments.
+const smallSegmentsFrom = 2000

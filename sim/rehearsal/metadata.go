@@ -17,9 +17,11 @@ import (
 // ends, the next one must be able to open the log, and must find the checkpoint that this one uses.
 func RunMetadata(rng *rand.Rand, disk *world.Disk, live quorum.View, knobs env.Knobs) Result {
 	observer := probe.Observe(nil)
-	defer probe.Observe(observer)
 	p := process{disk: disk.CopyDir(rng, live.Dir())}
-	defer func() { p.tasks.Discard() }()
+	defer func() {
+		probe.Observe(observer)
+		p.tasks.Discard()
+	}()
 	open := func(t *env.Task) error {
 		o := quorum.Options{Dir: live.Dir(), Self: live.Self(), Owner: metadataOwner{}, Tasks: &p.tasks, Rand: rng}
 		opened, err := openMetadata(t, o)
