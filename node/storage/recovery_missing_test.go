@@ -43,6 +43,27 @@ func TestMissingOldestSegmentsAreADamagedRange(t *testing.T) {
 	}
 }
 
+// Found by seed 74000455. The next start took the empty segment for an unsynced one, and removed all later ones.
+func TestAnInterruptedStartRemembersThatTheOldestSegmentIsMissing(t *testing.T) {
+	p := newSegmentedLog(t, false)
+	first := p.segmentFiles()[0]
+	p.remove(t, first, checkpoint.PointFile)
+	hasCreatedIt := func() bool { return p.segmentFiles()[0] == first }
+	open := func(task *env.Task) error {
+		p.options.Tasks = p.tasks
+		_, _, err := storage.Open(task, p.options)
+		return err
+	}
+	if err := p.run(open, hasCreatedIt); err == nil {
+		t.Fatal("the start was not interrupted")
+	}
+	p.crash()
+	report, err := p.openOnce()
+	if err != nil || p.log.End() != p.model.end() || len(p.log.DamagedRanges()) != 1 {
+		t.Fatalf("the log ends at %d instead of %d: %+v %v", p.log.End(), p.model.end(), report, err)
+	}
+}
+
 func TestTheFirstSegmentThatTheManifestDoesNotCoverIsMissedAtTheStart(t *testing.T) {
 	p := newSegmentedLog(t, false)
 	files := p.segmentFiles()

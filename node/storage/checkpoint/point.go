@@ -2,7 +2,9 @@ package checkpoint
 
 import (
 	"encoding/binary"
+	"path"
 
+	"odradek/node/env"
 	"odradek/node/storage/diskio"
 	"odradek/node/storage/epochs"
 )
@@ -56,6 +58,12 @@ func (p Point) encode() []byte {
 	b = be.AppendUint32(b, uint32(p.Aborted))
 	b = be.AppendUint32(b, uint32(p.Position))
 	return be.AppendUint32(b, diskio.Checksum(b))
+}
+
+// WriteFirst durably writes the PointFile of a log that has no intact one, with what its segments show.
+func WriteFirst(t *env.Task, dir string, start, synced int64) error {
+	p := Point{Offset: synced, Start: start, Aborted: UnknownAborted}
+	return diskio.ReplaceFile(t, path.Join(dir, PointFile), p.encode())
 }
 
 // Parse returns the last intact slot, and whether any slot is damaged.

@@ -174,6 +174,11 @@ func (a applier) writeTopicID() error {
 // damaged range.
 func (a applier) addEmptyOldest() error {
 	start, id := a.Point.Start, a.t.Out().NewFile()
+	if !a.HasPoint { // otherwise the next start would take the empty segment for one that was never synced
+		if err := checkpoint.WriteFirst(a.t, a.Dir, start, a.Segments.First().Base); err != nil {
+			return err
+		}
+	}
 	name := path.Join(a.Dir, segment.FileName(start, segment.LogSuffix))
 	err := diskio.DoInOrder(a.t,
 		env.Disk{Kind: env.Open, File: id, Path: name, Flags: env.Create}, env.Disk{Kind: env.Close, File: id})
