@@ -8,7 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"odradek/node/meta"
 	"odradek/node/record"
+	"odradek/node/storage/checkpoint"
 	"odradek/sim/exemption"
 	"odradek/sim/workload/client"
 	"odradek/sim/workload/kafka"
@@ -151,6 +153,19 @@ func (x *Workload) check() error {
 	return nil
 }
 
+// wasEmptiedBeforeTiering reports whether all records of a partition were deleted before its topic became tiered.
+func (x *Workload) wasEmptiedBeforeTiering(t kafka.Partition, p *meta.Partition, remote *meta.RemoteLog) bool {
+	start := int64(0)
+	if remote.Kind == meta.NotRemote && p.Leader >= 0 {
+		x.EachReplicaFile(t, p, p.Leader, func(file string, data []byte) {
+			if strings.HasSuffix(file, checkpoint.PointFile) {
+				start, _ = checkpoint.SyncedOffsets(data)
+			}
+		})
+	}
+	return start >= x.KnownEnds[t]
+}
+
 // findBacklog describes work on a partition that was due at a time, in ms. It returns "" if there is none.
 func (x *Workload) findBacklog(t kafka.Partition, at int64) string {
 	p := x.NewestPartition(t)
@@ -162,7 +177,7 @@ func (x *Workload) findBacklog(t kafka.Partition, at int64) string {
 	expires := isTimed && k.Retention > 0 && remote.List.Segments > 0 &&
 		(remote.Oldest.MaxTimestamp >= 0 || k.HasShortRetention())
 	switch limit := k.Expiry.LogBytes; {
-	case remote.End() < x.KnownEnds[t]:
+	case remote.End() < x.KnownEnds[t] && !x.wasEmptiedBeforeTiering(t, p, remote):
 		return fmt.Sprintf("the records from %d to %d are not uploaded", remote.End(), x.KnownEnds[t])
 	case expires && remote.Oldest.MaxTimestamp < at-k.Retention.Milliseconds():
 		return fmt.Sprintf("the store keeps offset %d beyond retention.ms", remote.Start)
