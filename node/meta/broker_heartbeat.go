@@ -46,7 +46,8 @@ func (c *Controller) BrokerHeartbeat(
 	resp.IsCaughtUp = want.caughtUp
 	resp.IsFenced = d.broker(b.ID).Fenced
 	if resp.ShouldShutdown {
-		c.sessions.end(b.ID) // the next process can register at once
+		// The next process can register at once. If these records are not committed, Expire fences the broker.
+		c.sessions.shorten(b.ID, b.Epoch, now)
 	}
 	return d.records, resp
 }

@@ -46,9 +46,6 @@ func (all *brokerSessions) shorten(id int32, epoch int64, expiry time.Duration) 
 	}
 }
 
-// end removes the session of a broker.
-func (all *brokerSessions) end(id int32) { delete(all.byID, id) }
-
 // expiry returns when the session of the broker's process expires; ok is false if it has none.
 func (all *brokerSessions) expiry(b *Broker) (at time.Duration, ok bool) {
 	s := all.find(b.ID, b.Epoch)

@@ -11,10 +11,8 @@ func (c *Controller) TakeInventory(v machine.Inventory) {
 	if c.queue == nil {
 		return
 	}
-	if c.queue.current == nil { // a session ends before the fencing is committed
-		sessions, brokers := c.decisions.CountSessions(c.node.ID())
-		v.Account("the sessions of the brokers in service", sessions, brokers)
-	}
+	sessions, brokers := c.decisions.CountSessions(c.node.ID())
+	v.Account("the sessions of the brokers in service", sessions, brokers)
 	for _, p := range slices.Concat(c.queue.ofNodes, c.queue.ofClients, []*proposal{c.queue.current}) {
 		if p != nil {
 			v.Unfinished("a change of the metadata", p)
