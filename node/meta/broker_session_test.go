@@ -67,6 +67,20 @@ func TestADelayedHeartbeatDoesNotBringBackAStorageMark(t *testing.T) {
 	}
 }
 
+// Found by seed 74000338: the quorum refuses records while its leader hands over.
+func TestABrokerWhoseShutdownIsNotCommittedIsFencedLater(t *testing.T) {
+	im, c := newTestCluster(t, 0)
+	req := heartbeatFrom(im, 2)
+	req.WantShutdown = true
+	if records, resp := c.BrokerHeartbeat(time.Second, req); len(records) == 0 || !resp.ShouldShutdown {
+		t.Fatalf("%v, %+v", records, resp)
+	}
+	replay(t, im, c.Expire(time.Hour)...)
+	if !im.Broker(2).Fenced {
+		t.Error("the broker stays in service without heartbeats")
+	}
+}
+
 func TestABrokerIsFencedWithOneRecordForEachOfItsPartitions(t *testing.T) {
 	im, c := newTestCluster(t, 3000)
 	for _, id := range []int32{2, 3} {
