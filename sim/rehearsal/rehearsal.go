@@ -132,6 +132,9 @@ func (r *rehearsal) play() error {
 	if r.damage.isFlipped || (r.rng.IntN(3) == 0 && !r.IsCompacted) {
 		return nil
 	}
+	if r.damage.hitsRecords && pointOf(r.process.disk.Durable(r.path(checkpoint.PointFile))).Start < r.log.Start() {
+		return nil // the damage lies below a start that is not durable, so a later start may still have to report it
+	}
 	return r.use()
 }
 
