@@ -68,7 +68,7 @@ func TestADelayedHeartbeatDoesNotBringBackAStorageMark(t *testing.T) {
 }
 
 // Found by seed 74000338: the quorum refuses records while its leader hands over.
-func TestABrokerWhoseShutdownIsNotCommittedIsFencedLater(t *testing.T) {
+func TestABrokerIsFencedAfterAShutdownThatWasNotCommitted(t *testing.T) {
 	im, c := newTestCluster(t, 0)
 	req := heartbeatFrom(im, 2)
 	req.WantShutdown = true
