@@ -85,7 +85,7 @@ func TestTheGateCountsOnlyItsOwnSeedsOfThePresentCode(t *testing.T) {
 		"more seeds ": {gate("released", maxGateSeeds)},
 	} {
 		is := func(name string) func(string) bool { return func(commit string) bool { return commit == name } }
-		got, err := readGate(lines, is("released"), is("present")).verdict()
+		got, err := readGate(lines, is("released"), is("present")).result()
 		if err != nil {
 			got = err.Error()
 		}

@@ -49,8 +49,8 @@ func readGate(lines []line, isReleased, isPresent func(commit string) bool) (g g
 	return g
 }
 
-// verdict returns the result of the gate as a sentence for the README. It returns "" if more seeds have to run.
-func (g gateState) verdict() (string, error) {
+// result describes the outcome of the gate in a sentence for the README. It returns "" if more seeds have to run.
+func (g gateState) result() (string, error) {
 	switch {
 	case len(g.alarms) > 0:
 		return "", fmt.Errorf("fix the alarms of the seeds %s, and commit; the count then begins again",
@@ -64,7 +64,7 @@ func (g gateState) verdict() (string, error) {
 	return "", nil
 }
 
-// runGate runs new default seeds until the record has a verdict on the code that is checked out.
+// runGate runs new default seeds until the record has a result for the code that is checked out.
 func runGate(ctx context.Context) error {
 	commit, err := currentCommit()
 	if err != nil {
@@ -79,7 +79,7 @@ func runGate(ctx context.Context) error {
 			return err
 		}
 		g := readGate(lines, isReleased, hasPresentCode)
-		if result, err := g.verdict(); result != "" || err != nil {
+		if result, err := g.result(); result != "" || err != nil {
 			fmt.Println(result)
 			return err
 		}

@@ -55,7 +55,7 @@ func report(dir string) error {
 		return err
 	}
 	fmt.Printf("%s\nThe plot is in %s.\n%s\n", table(r), path, summary(r))
-	if err := judge(r); err != nil {
+	if err := checkRecording(r); err != nil {
 		return fmt.Errorf("the soak has failed:\n%w", err)
 	}
 	fmt.Println("All measures have levelled off.")

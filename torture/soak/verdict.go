@@ -80,8 +80,9 @@ func (m measure) label(node int) string {
 	return fmt.Sprintf("node %d, %s", node, m.title)
 }
 
-// judge returns an error with a line for each series that does not level off, and for a load that has not worked.
-func judge(r recording) (err error) {
+// checkRecording returns an error with a line for each series that does not level off, and for a load that has
+// not worked.
+func checkRecording(r recording) (err error) {
 	for _, m := range measures {
 		for _, node := range m.nodes {
 			err = errors.Join(err, m.check(r, node))

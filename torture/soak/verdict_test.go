@@ -54,7 +54,7 @@ func TestOnlyASeriesThatGrowsAtTheEndFails(t *testing.T) {
 	} {
 		r := flatRun()
 		r.series[seriesKey{liveHeap, 2}] = sampled(func(m float64) float64 { return (40 + c.megabytes(m)) * 1e6 })
-		err := judge(r)
+		err := checkRecording(r)
 		if (err != nil) != c.isLeak {
 			t.Errorf("%s: the verdict is %v", c.name, err)
 		}
@@ -68,7 +68,7 @@ func TestEachMeasureFailsIfItGrowsInProportionToTheTime(t *testing.T) {
 	for _, m := range measures {
 		r := flatRun()
 		r.series[seriesKey{m.name, m.nodes[0]}] = sampled(func(minute float64) float64 { return minute * m.unit })
-		if err := judge(r); err == nil || !strings.Contains(err.Error(), m.title) {
+		if err := checkRecording(r); err == nil || !strings.Contains(err.Error(), m.title) {
 			t.Errorf("%s: the verdict is %v", m.title, err)
 		}
 	}
@@ -87,7 +87,7 @@ func TestARunThatProvesNothingFails(t *testing.T) {
 	} {
 		r := flatRun()
 		r.series[c.key] = c.points
-		if err := judge(r); err == nil || !strings.Contains(err.Error(), c.want) {
+		if err := checkRecording(r); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("the verdict is %v, want %q", err, c.want)
 		}
 	}
